@@ -23,6 +23,7 @@ password = "ana"
 
 [[queue]]
 id = "sales"
+name = "Sales team"
 `;
 
 let node: ChildProcess;
@@ -58,7 +59,7 @@ test("the audit log shows a key with the agent that it acts for", async () => {
   expect([await status("cdrs"), await status("customers")]).toEqual([200, 403]);
 
   await page.getByRole("row", { name: "Our CRM" }).getByRole("link", { name: "Audit log" }).click();
-  const rows = page.getByRole("row", { name: "Ana (ana) with the key Our CRM" });
+  const rows = page.getByRole("row", { name: "Ana with the key Our CRM" });
   await rows.nth(1).waitFor();
   expect(await serious(page)).toEqual([]);
   await page.getByRole("combobox", { name: "Period" }).click();
@@ -74,7 +75,23 @@ test("the audit log shows a key with the agent that it acts for", async () => {
   const lines = readFileSync(await file.path(), "utf8")
     .trim()
     .split("\r\n");
-  expect(lines.slice(1)).toEqual([expect.stringMatching(/,ana,Our CRM,.*,GET \/api\/v1\/customers,refused,/)]);
+  expect(lines.slice(1)).toEqual([
+    expect.stringMatching(/"Ana","Our CRM",.*"API request","GET \/api\/v1\/customers",".*needs one/),
+  ]);
+
+  const login = await page.request.post(`http://${SERVER}/api/v1/login`, {
+    data: { user: "admin", password: "admin" },
+  });
+  const changes = [
+    { action: "set", kind: "retention", id: "all", value: { entries: [{ queue: "sales", keep_days: 90 }] } },
+  ];
+  const admin = { authorization: `Bearer ${(await login.json()).token}` };
+  await page.goto(`http://${SERVER}/#/admin/audit-log`);
+  await page.getByRole("row", { name: "Export Audit log" }).waitFor();
+  await page.request.post(`http://${SERVER}/api/v1/configuration/changes`, { headers: admin, data: { changes } });
+  await expect(page.getByRole("row", { name: "Recording retention" })).toContainText(
+    /90 days.*Sales team|Sales team.*90 days/,
+  );
 
   await opensAdmin(page, "api-keys");
   await page.getByRole("button", { name: "Revoke" }).click();

@@ -99,7 +99,7 @@ test("a withheld caller's opt-out gets its number, and the list is browsed and e
   const [download] = await Promise.all([page.waitForEvent("download"), button("Export").click()]);
   const buffer = readFileSync(await download.path());
   expect(buffer.toString()).toMatch(
-    /phone,purpose,added,added_by,source\r\n'\+14155550103,marketing,20.*Z,ada,call \w+\r\n$/,
+    /phone,purpose,added,added_by,source\r\n'\+14155550103,marketing,20.*Z,Ada,call \w+\r\n$/,
   );
   const headers = { "Content-Type": "text/csv", Authorization: `Bearer ${tokens["ada"]}` };
   const again = await fetch(`http://${SERVER}/api/v1/campaigns/do-not-call/import?dry_run=true`, {

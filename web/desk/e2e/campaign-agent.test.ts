@@ -174,12 +174,15 @@ test("an abnormal follow-up call goes to an idle agent, who dials it and saves a
 
 test("a progressive call brings its script and form, and its sale shows in the results", async () => {
   await request("sue", "PUT", "sales/products/toaster", { name: "Toaster", price: 1_990 });
-  const campaign = await starts({
-    name: "Winter offer",
-    script: "Hello {name}, how is your {last_order}?",
-    form: [{ name: "colour", label: "Colour", choices: ["Red", "Blue"], required: true }],
-    costs: { per_attempt: 0.25 },
-  });
+  const campaign = await starts(
+    {
+      name: "Winter offer",
+      script: "Hello {name}, how is your {last_order}?",
+      form: [{ name: "colour", label: "Colour", choices: ["Red", "Blue"], required: true }],
+      costs: { per_attempt: 0.25 },
+    },
+    `phone,name,Last order,Street,City\n${PHONE},Lena <b>Voss</b>,Kettle,9 Oak Rd,Reno\n`,
+  );
   await lead().getByText("Hello Lena <b>Voss</b>, how is your Kettle?").waitFor();
   await ana.getByRole("button", { name: "Answer" }).click();
   await customerAnswers();
@@ -195,14 +198,24 @@ test("a progressive call brings its script and form, and its sale shows in the r
   await ana.getByTitle("Toaster").click();
   await lead().getByRole("button", { name: "Save result" }).click();
   await lead().getByText("Place the order first").waitFor();
+  await lead().getByRole("radio", { name: "Lena Voss" }).check();
+  await expect(lead().getByLabel("Delivery address")).toHaveValue("9 Oak Rd, Reno");
   await lead().getByRole("button", { name: "Place order" }).click();
   await expect(lead().getByLabel("Amount")).toHaveValue("19.90");
+  // A second order comes by API, and gets the lead's address too.
+  const [first] = (await request<Http.PageOfSalesOrder>("ana", "GET", "sales/orders")).items;
+  const more = { phone: PHONE, call: first?.call, lines: [{ product: "toaster", quantity: 2 }] };
+  const second = await request<Http.SalesOrder>("ana", "POST", "sales/orders", more);
+  expect(JSON.stringify(await request("sue", "GET", `orders/${second.number}`))).toContain(
+    '"address":"9 Oak Rd, Reno"',
+  );
+  await expect(lead().getByLabel("Amount")).toHaveValue("59.70");
   // The page is closed while the call ends.
   await ana.goto(`http://${SERVER}/metrics`);
   customer.hangsUp();
   await noCallIsLeft();
   await ana.goBack();
-  await expect(lead().getByLabel("Amount")).toHaveValue("19.90");
+  await expect(lead().getByLabel("Amount")).toHaveValue("59.70");
   await ana.getByTestId("after-call").getByRole("link", { name: "Enter result" }).waitFor();
   await expect(ana.getByRole("button", { name: "Done" })).toHaveCount(0);
   await lead().getByRole("button", { name: "Save result" }).click();
@@ -220,7 +233,9 @@ test("a progressive call brings its script and form, and its sale shows in the r
   await sue.goto(`http://${SERVER}/#/campaigns/${campaign}/results?by=agent`);
   const total = (name: string): Promise<string | null> =>
     sue.locator(".totals button").filter({ hasText: name }).locator("b").textContent();
-  await expect.poll(() => Promise.all(["Sales", "Revenue", "Cost"].map(total))).toEqual(["1", "19.90", "0.25"]);
+  await expect.poll(() => Promise.all(["Sales", "Revenue", "Cost"].map(total))).toEqual(["1", "59.70", "0.25"]);
+  await request("sue", "POST", `sales/orders/${second.number}`, { action: "cancel", reason: "One is enough" });
+  await expect.poll(() => total("Revenue")).toBe("19.90");
   await sue.getByRole("rowheader", { name: "Ana" }).waitFor();
   await sue.getByTestId("campaign-answers").getByRole("row", { name: "Blue 1 100 %" }).waitFor();
   const [file] = await Promise.all([
@@ -384,6 +399,7 @@ test("a returned call stays in front of a reserved lead, and its order saves the
   await lead().getByLabel("Add a product").click();
   await ana.getByTitle("Toaster").click();
   await lead().getByRole("button", { name: "Place order" }).click();
+  await ana.getByRole("button", { name: "Place without an address" }).click();
   await expect.poll(lastSaved).toMatchObject({ is_returned: true, saved: { result: "sale", amount: 1_990 } });
   await lead().getByText("Omar").waitFor();
   await isIn("ready");
@@ -506,7 +522,8 @@ test("a lead is found by its number, and an agent cannot dial it once it is on t
   await refusal.waitFor();
   await refusal.waitFor({ state: "hidden" });
   await ana
-    .getByRole("button", { name: `Call ${PHONE}` })
+    .getByRole("button", { name: /^Call / })
+    .filter({ hasText: PHONE })
     .first()
     .click();
   await refusal.waitFor();

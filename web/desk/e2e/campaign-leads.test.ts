@@ -94,6 +94,9 @@ test("an export is loaded again as a corrected file, and other teams' campaigns 
   const corrected = (await (await ask("campaigns/1/lead-export")).text()).replace("5550188", "5550189");
   expect(await reload(corrected)).toMatchObject({ counts: { updated: 1, unchanged: 2 } });
   expect(await (await ask("campaigns/1/lead-export")).text()).toBe(corrected);
+  const readable = await (await ask("campaigns/1/lead-export?language=zh")).text();
+  expect(readable).toContain(",March,待拨打,0,,,,活动当前未在呼叫,");
+  expect(await reload(readable)).toMatchObject({ counts: { rows: 3, unchanged: 3 } });
   const refused = await Promise.all([
     ask("campaigns/1/lead-changes", { action: "move", filter: {}, to: { campaign: 3, name: "Mine" } }),
     ask("campaigns/3/lead-export"),

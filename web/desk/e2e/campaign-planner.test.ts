@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 
 import type { Browser, Locator, Page } from "@playwright/test";
 
+import type { Campaign } from "../src/campaigns/api";
 import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
@@ -63,7 +64,7 @@ async function uploads(name: string, text: string): Promise<void> {
 }
 
 /** Sue's own request, as from another tab. */
-async function ask(path: string, method = "GET", json?: object): Promise<{ revision: number; settings: object }> {
+async function ask(path: string, method = "GET", json?: object): Promise<Campaign> {
   const url = `http://${SERVER}/api/v1`;
   // Playwright would reuse an idle connection at the moment when the node closes it.
   const once = { Connection: "close" };
@@ -120,6 +121,8 @@ test("a refused value and a colleague's change lose no input, and the campaign s
   await tab("Calling rules").click();
   for (const day of ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"])
     await field(day).fill("00:00-24:00");
+  await button("Add holiday").first().click();
+  await field("Date").and(page.locator('[value=""]')).fill("2031-03-04");
   const bar = page.getByTestId("save-bar");
   await bar.getByText("Saving stops this campaign").waitFor();
   await button("Save and start again").click();
@@ -128,17 +131,18 @@ test("a refused value and a colleague's change lose no input, and the campaign s
   await field("Ring time (seconds)").fill("40");
 
   const { revision, settings } = await ask("campaigns/1");
-  await ask("campaigns/1", "PUT", { revision, settings: { ...settings, script: "Good morning" } });
+  const rules = { ...settings.rules, holidays: [...(settings.rules.holidays ?? []), { date: "2031-05-06" }] };
+  await ask("campaigns/1", "PUT", { revision, settings: { ...settings, rules, script: "Good morning" } });
   for (const state of ["approved", "running"]) await ask("campaigns/1/state", "POST", { state });
   await page.reload();
   await button("Save and start again").click();
-  await bar.getByText("somebody else has changed the settings (Script)").waitFor();
-  await button(/Save and start again$/).click();
   await page.getByText("Saved and started again").waitFor();
   expect(await ask("campaigns/1")).toMatchObject({
     state: "running",
     settings: { ring_seconds: 40, script: "Good morning", rules: { name: "USA", hours: { sun: "00:00-24:00" } } },
   });
+  const dates = (await ask("campaigns/1")).settings.rules.holidays.map(({ date }) => date);
+  expect(dates.slice(-2)).toEqual(["2031-05-06", "2031-03-04"]);
   await says("No agent of its queue is signed in");
 });
 
@@ -209,6 +213,21 @@ test("a copy becomes a survey that hands one answer to agents", async () => {
       ],
     },
   });
+});
+
+test("a survey is not approved without its unsaved question, wherever the button is", async () => {
+  await tab("Questionnaire").click();
+  await button("Add a question").click();
+  await field("Spoken question").last().fill("Shall we call again?");
+  await link("All campaigns").click();
+  await button("Approve Copy of Spring offer").click();
+  await button("Review changes").click();
+  await page.getByTestId("save-bar").waitFor();
+  expect(await ask("campaigns/2")).toMatchObject({ state: "draft" });
+  await button("Approve and start Copy of Spring offer").click();
+  await button("Save and continue").click();
+  await page.getByRole("status").getByText("Running").waitFor();
+  expect((await ask("campaigns/2")).settings.questions[2]).toMatchObject({ name: "q3", text: "Shall we call again?" });
 });
 
 test("the preview asks what a consent value means, and the loaded list keeps the answer", async () => {

@@ -178,7 +178,8 @@ test("the filters of calls and the search for customers survive a reload and Bac
   await page.reload();
   await page
     .getByTestId("calls")
-    .getByRole("link", { name: /5551601/ })
+    .getByRole("row", { name: /5551601/ })
+    .getByRole("link", { name: "Zoë Müller-Lüdenscheidt" })
     .click();
   await heading("Zoë Müller-Lüdenscheidt");
   await page.goBack();
@@ -225,17 +226,29 @@ test("Ctrl+K finds what people type", async () => {
   for (const [text, links] of Object.entries(cases)) expect.soft(await finds(text), text).toEqual(links);
   await dialog.getByText("No results for “zebra”.").waitFor();
 
+  await finds("nophone");
+  const noah = await api<CustomerView>(`customers/${NOAH}`);
+  await api(`customers/${NOAH}`, { version: noah.version, name: "Noel Nophone" }, "PUT");
+  await dialog.getByRole("option", { name: /^Noel Nophone/ }).waitFor();
+
   expect(await finds("pothole")).toHaveLength(5);
   await dialog.getByText("First 5 shown").waitFor();
   expect(await serious(page)).toEqual([]);
-  await button("Show more results").click();
+  await button("Work orders 5+").click();
   await dialog.getByRole("option").nth(25).waitFor();
 
-  await page.route(
-    "**/api/v1/search?*",
-    (route) => route.fulfill({ status: 403, json: { code: "forbidden", message: "no" } }),
-    { times: 1 },
-  );
+  /** The search is repeated after anybody's write, so this answer lasts until the next click. */
+  async function answerUntilClick(answer: { status?: number; json: object }): Promise<void> {
+    const state = await page.evaluateHandle(() => {
+      const state = { isClicked: false };
+      addEventListener("click", () => Object.assign(state, { isClicked: true }), { capture: true, once: true });
+      return state;
+    });
+    await page.route("**/api/v1/search?*", async (route) =>
+      (await state.evaluate(({ isClicked }) => isClicked)) ? route.continue() : route.fulfill(answer),
+    );
+  }
+  await answerUntilClick({ status: 403, json: { code: "forbidden", message: "no" } });
   await box.fill("030 5551601");
   await dialog.getByText(/^The search failed/).waitFor();
   await button("Try again").click();
@@ -246,7 +259,7 @@ test("Ctrl+K finds what people type", async () => {
     { feature: "customers", has_more: false, hits: [{ kind: "customer", id: ZOE, title: "Zoe", detail: "" }] },
     ...["work-orders", "conversations"].map((feature) => ({ feature, has_more: false, hits: [], error })),
   ];
-  await page.route("**/api/v1/search?*", (route) => route.fulfill({ json }), { times: 1 });
+  await answerUntilClick({ json });
   expect(await finds("0305551601")).toEqual([zoe]);
   await expect(dialog.getByRole("alert")).toContainText(
     "Results are missing from Work orders, Conversations: the search index is being built",
@@ -261,6 +274,7 @@ test("Ctrl+K finds what people type", async () => {
   await box.press("Enter");
   await page.waitForURL(/#\/orders\/1001$/);
   await box.waitFor({ state: "detached" });
+  await page.unrouteAll({ behavior: "ignoreErrors" });
 });
 
 test("the form shows each problem beside its field, in Chinese too, and an agent opts a customer out", async () => {
@@ -305,13 +319,13 @@ test("the form shows each problem beside its field, in Chinese too, and an agent
 });
 
 test("an edit keeps a colleague's edit, and another customer's number offers a merge", async () => {
+  await visit(`customers/${DUPLICATE}?dialog=edit`);
+  await field("Postal address").fill("6 Oak Lane");
   await visit(`customers/${ZOE}`);
   await button("Edit").click();
   await field("Note").fill("Prefers mornings");
   const { version, name, account, contacts } = await api<CustomerView>(`customers/${ZOE}`);
   await api(`customers/${ZOE}`, { version, name, account, contacts, class: "gold" }, "PUT");
-  await button("Save").click();
-  await page.getByText(/^Somebody else has just changed/).waitFor();
   await expect(field("Category")).toHaveValue("gold");
   await expect(field("Note")).toHaveValue("Prefers mornings");
 
@@ -329,6 +343,9 @@ test("an edit keeps a colleague's edit, and another customer's number offers a m
   await page.getByTestId("details").getByText("name: Z. Mueller").waitFor();
 
   await visit(`customers/${DUPLICATE}`);
+  await expect(field("Postal address")).toHaveValue("6 Oak Lane");
+  await field("Postal address").press("Escape");
+  await button("Discard changes").click();
   await page.waitForURL(new RegExp(`${ZOE}$`));
   const entries = page.getByTestId("history").getByRole("listitem");
   await expect(entries).toHaveCount(25);

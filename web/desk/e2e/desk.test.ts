@@ -69,7 +69,7 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
 
   // The next call: a note without a result, and the wrap-up ends while it is being typed.
   customer.calls("sales", ONE);
-  await ana.getByTestId("customer").getByText("Wants the blue one").waitFor();
+  await ana.getByTestId("history").getByText("Wants the blue one").waitFor();
   await ana.getByRole("button", { name: /^Answer/ }).click();
   await ana.getByTestId("call").waitFor();
   customer.hangsUp();

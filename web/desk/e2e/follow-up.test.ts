@@ -76,6 +76,9 @@ test("the message for people who are not reached is checked and saved", async ()
   await notice.getByRole("button", { name: "Save" }).click();
   await notice.getByText("cannot be a variable").waitFor();
   await text.fill("Hello {name}");
-  await notice.getByRole("button", { name: "Save" }).click();
+  // Approving depends on the message, so it is saved first.
+  await page.getByRole("button", { name: /^Approve (?!and)/ }).click();
+  await button("Save and continue").click();
+  await page.getByRole("status").getByText("Approved", { exact: true }).waitFor();
   await button("Stop sending").waitFor();
 });

@@ -66,7 +66,19 @@ test("ana asks ben and leaves the customer to him, a supervisor listens, and a r
     await ben.getByRole("button", { name: /^接听/ }).click();
     await Promise.all([pageHears(ben, ANA), pageHears(ana, BEN), customer.hears(ANA, false)]);
   };
+  await ana.getByRole("button", { name: "Hold", exact: true }).click();
+  await ana.getByTestId("customer-state").getByText("Customer on hold").waitFor();
   await asksBen();
+
+  // Both read who waits, and Ben has no buttons of hers, even after a reload.
+  await ana.getByText("Consulting Ben. The customer is on hold.").waitFor();
+  await ana.getByRole("button", { name: "Swap" }).click();
+  await ana.getByText("Talking with the customer. Ben is on hold.").waitFor();
+  await ana.getByRole("button", { name: "Hold", exact: true }).waitFor();
+  await customer.hears(ANA);
+  await ben.reload();
+  await ben.getByTestId("consultation").getByText("Ana 已将您保持。").waitFor();
+  expect(await ben.getByTestId("consultation").getByRole("button").count()).toBe(0);
 
   // All three talk, until Ana lets him out.
   await ana.getByRole("button", { name: "Conference" }).click();
@@ -91,5 +103,22 @@ test("ana asks ben and leaves the customer to him, a supervisor listens, and a r
   await ben.getByRole("button", { name: "挂断", exact: true }).click();
   await ben.getByTestId("wrap-up").waitFor();
   for (const agent of [ben, ana]) await agent.getByTestId("own-calls").getByRole("listitem").filter({ hasText: "4712" }).waitFor();
+  // Each has their own result and note, whoever saves last.
+  for (const [agent, note, done] of [[ben, "Refund sent", /^完 ?成$/], [ana, "Asks for Ben", "Done"]] as const) {
+    await agent.getByTestId("wrap-up").locator("textarea").fill(note);
+    await agent.getByTestId("after-call").getByRole("button", { name: done }).click();
+  }
+  await expect(ben.getByTestId("own-calls").locator(".desk-said")).toHaveText([/^Ana：\s*Asks for Ben$/, /^Ben：\s*Refund sent$/]);
   customer.end();
+
+  // Ana forwards her calls, and Sue ends that.
+  await ana.getByTestId("person").click();
+  await ana.getByRole("button", { name: "Forward my calls" }).click();
+  await ana.getByRole("dialog", { name: "Forward my calls" }).getByLabel("Name or number").fill("Ben");
+  await ana.getByRole("button", { name: "Forward", exact: true }).click();
+  await ana.getByTestId("phone-bar").getByText("Forwarded to Ben").waitFor();
+  await sue.goto(`http://${THREE}/#/floor`);
+  await sue.getByTestId("agents").getByText("Forwarded to Ben").click();
+  await sue.getByRole("menuitem", { name: "Stop forwarding" }).click();
+  await ana.getByText("Forwarded to Ben").waitFor({ state: "detached" });
 });

@@ -3,14 +3,16 @@
 import { mkdirSync, readlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 
-import { test as base } from "@playwright/test";
+import { test as base, expect } from "@playwright/test";
 
-export { expect } from "@playwright/test";
+import { takeDifferentAnswers } from "./lost-answers";
+
+export { expect };
 
 /** Whether this is the long run, which repeats checks in more ways. */
 export const LONG = process.env["TANDEM_LONG"] === "1";
 
-export const test = base.extend<{ namesLogs: undefined }, { logs: string }>({
+export const test = base.extend<{ namesLogs: undefined; actsOnce: undefined }, { logs: string }>({
   logs: [
     // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern.
     async ({}, use, { project }) => {
@@ -28,6 +30,14 @@ export const test = base.extend<{ namesLogs: undefined }, { logs: string }>({
     async ({ logs }, use, info) => {
       await use(undefined);
       if (info.status !== info.expectedStatus) await info.attach("node logs", { body: relative("../..", logs) });
+    },
+    { auto: true },
+  ],
+  actsOnce: [
+    // biome-ignore lint/correctness/noEmptyPattern: as above.
+    async ({}, use) => {
+      await use(undefined);
+      expect(takeDifferentAnswers(), "a repeated write gets its first answer: see lost-answers.ts").toEqual([]);
     },
     { auto: true },
   ],

@@ -245,6 +245,17 @@ test("a chat is given, answered, whispered in, handed over and closed, and the s
   await lin.asks({ read: (await lin.asks<Http.ChatView>()).messages.at(-1)!.number, typing: true });
   await ana.getByText(`Visitor ${number} is typing`).waitFor();
   await ana.locator("[data-fate=read]").waitFor();
+
+  // No answer to a reply comes back. The box still finds out that it was delivered, and the next reply is a new one.
+  const replies = `**/conversations/${number}`;
+  await ana.route(replies, async (route) => (route.request().postData()?.includes('"say"') ? (await route.fetch(), route.abort()) : route.fallback()));
+  await ana.keyboard.type("I will check\n");
+  await expect(box(ana)).toHaveValue("", { timeout: 30_000 });
+  await expect(ana.getByTestId("composer").getByRole("alert")).toHaveCount(0);
+  await ana.unrouteAll({ behavior: "wait" });
+  await ana.keyboard.type("One moment\n");
+  await reads(ana, "One moment");
+  await holds(ana, "");
   await ana.keyboard.press("Alt+W");
   await ana.keyboard.type("Second time this week\n");
   await reads(ana, "Second time this week");
@@ -268,7 +279,7 @@ test("a chat is given, answered, whispered in, handed over and closed, and the s
   await box(sue).press("Enter");
   await sue.getByText("Not sent: a colleague has replied").waitFor();
   await holds(sue, "It comes tomorrow");
-  expect(await lin.answers()).toEqual(["Hello, this is Ana. Is it about order 4711?", "明天送到"]);
+  expect(await lin.answers()).toEqual(["Hello, this is Ana. Is it about order 4711?", "I will check", "One moment", "明天送到"]);
   expect(await serious(sue)).toEqual([]);
   await box(sue).press("Enter");
   await reads(ben, "It comes tomorrow");

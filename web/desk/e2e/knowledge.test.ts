@@ -65,8 +65,12 @@ test("an article is written, returned, approved, published, and found during a c
   await ana.getByRole("img", { name: "计价器.png" }).waitFor();
   await looksWell(ana, "editor");
   await ana.reload();
+  // The node creates the article, but its answer is lost.
+  await ana.route(/v1\/articles$/, (route) => route.fetch().then(() => route.abort()), { times: 1 });
   await presses(ana, "Save and submit");
   await reads(ana, "Submitted");
+  await expect(ana.getByRole("option", { name: /出租车夜间运价/ })).toHaveCount(1);
+  expect(ana.url()).toContain("#/knowledge/1/work");
 
   await follows(sue, "待处理文章：1");
   await sue.getByRole("option", { name: /出租车夜间运价/ }).click();
@@ -113,6 +117,8 @@ test("an article is written, returned, approved, published, and found during a c
   await looksWell(ana, "over-the-call");
   await ana.keyboard.press("Escape");
   await ana.locator("textarea:focus").waitFor();
+  const top = async (part: string) => (await ana.getByTestId(part).boundingBox())!.y;
+  expect(await top("knowledge"), "a long history must not push knowledge off the screen").toBeLessThan(await top("history"));
   await ana.getByTestId("knowledge").getByRole("combobox").fill("起步");
   await ana.getByTestId("knowledge").locator("mark").waitFor();
   await ana.keyboard.press("Enter");
@@ -192,6 +198,14 @@ test("a library is set up, a document becomes its announcement, and who has read
   await admin.getByTestId("imported").getByRole("link", { name: "Snow.md" }).click();
   for (const verb of ["Submit for review", "Approve", "Publish"]) await presses(admin, verb);
   await reads(admin, "Published");
+
+  // A reader who has it open sees the next revision, although no change event is for her.
+  await ana.evaluate((hash) => (location.hash = hash), new URL(admin.url()).hash.replace(/\/work.*/, ""));
+  await reads(ana, "north of the river");
+  await presses(admin, "Edit");
+  await admin.getByRole("textbox", { name: "Content" }).fill("No buses run south of the river today.");
+  for (const verb of ["Save and submit", "Approve", "Publish"]) await presses(admin, verb);
+  await expect(ana.getByTestId("article").locator(".know-text")).toHaveText("No buses run south of the river today.");
 
   await ana.setViewportSize({ width: 390, height: 800 });
   await ana.reload();

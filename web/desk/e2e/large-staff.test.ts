@@ -10,7 +10,7 @@ import { browser, Caller, cleanUp, signsIn, singleNode, takesHeadset } from "./w
 const SERVER = "127.0.46.191:8080";
 
 const person = (at: number): string => `[[agent]]\nid = "p${at}"\nname = "Person ${at}"\nalways_ready = true`;
-const OTHERS = Array.from({ length: 120 }, (_, at) => person(at));
+const OTHERS = Array.from({ length: 1_000 }, (_, at) => person(at));
 const CENTRE = `
 [[queue]]
 id = "sales"
@@ -26,6 +26,10 @@ queues = ["sales"]
 id = "wei"
 name = "张伟"
 password = "wei"
+[[agent]]
+id = "ada"
+password = "ada"
+role = "administrator"
 ${OTHERS.join("\n")}`;
 
 let node: ChildProcess;
@@ -70,4 +74,29 @@ test("a colleague beyond the first page is found by a part of a Chinese name, an
   await ana.getByRole("button", { name: "Call", exact: true }).press("Enter");
   await wei.getByRole("button", { name: /^Answer/ }).click();
   await ana.getByTestId("call").getByText("张伟").first().waitFor();
+});
+
+test("shifts and attendance draw only the rows near the screen, and reach the others", async () => {
+  const context = await chromium.newContext({ viewport: { width: 1_366, height: 768 } });
+  const api = `http://${SERVER}/api/v1`;
+  const login = await context.request.post(`${api}/login`, { data: { user: "ada", password: "ada" } });
+  const headers = { Authorization: `Bearer ${(await login.json()).token}` };
+  const from = new Date().setHours(9, 0, 0, 0);
+  const add = OTHERS.map((_, at) => ({ person: `p${at}`, from, to: from + 3_600_000 }));
+  await expect(await context.request.post(`${api}/shifts`, { headers, data: { add } })).toBeOK();
+  await context.clearCookies();
+  const ada = await signsIn(context, SERVER, "ada");
+  for (const [path, table] of Object.entries({ shifts: "shift-plan", "shifts/attendance": "attendance" })) {
+    const people = ada.getByTestId(table).getByRole("rowheader");
+    await ada.evaluate((path) => location.assign(`#/${path}`), path);
+    await people.getByText("Person 0").first().waitFor();
+    expect(await people.count()).toBeLessThan(100);
+    await expect(async () => {
+      await ada.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
+      await expect(people.getByText("Person 999").last()).toBeInViewport({ timeout: 500 });
+    }).toPass();
+    expect(await people.count()).toBeLessThan(100);
+    await ada.getByLabel("Find a person").fill("son 512");
+    await expect(people.first()).toHaveText("Person 512");
+  }
 });

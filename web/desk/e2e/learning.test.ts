@@ -107,7 +107,7 @@ test("an exam is written, sat through a reload and a lost node, and marked, and 
   await reads(ana, "When is the toll <b>free</b>?");
 
   // What no node has taken is still there after a reload, and is sent then.
-  await ana.route(/learning\?command/, (route) => route.abort());
+  await ana.route(/v1\/learning$/, (route) => route.abort());
   await option(/消防车/).check();
   await reads(ana, /连接中断，1 个答案/);
   await isFit(ana, "paper");
@@ -195,4 +195,14 @@ test("a solution's samples are a plan whose articles are read, and a trainer mak
   await admin.getByTitle("Fares at night").click();
   await saves(admin);
   await admin.getByRole("link", { name: "Fares at night" }).waitFor();
+
+  // Once it is archived, trainers are warned, and no plan requires it.
+  await ana.getByRole("link", { name: "My learning" }).click();
+  await reads(ana, "1 / 2");
+  const article = `articles/${numbers.fares.en}`;
+  const detail = await fetch(`http://${ONE}/api/v1/${article}`, { headers: { Authorization: `Bearer ${token}` } }).then((answer) => answer.json());
+  await posts(article, { verb: "archive", version: detail.article.version }, token);
+  await admin.getByRole("button", { name: /^Nights\s*Has archived articles/ }).waitFor();
+  await reads(admin, "Archived, not required");
+  await expect(ana.getByTestId("file").locator(".sheet > header", { hasText: "Hotline" }).locator(".number")).toHaveText("0 / 1");
 });

@@ -147,7 +147,7 @@ test("a mail to an alias is routed by the rule, and answered to all from that al
     TOM,
     "Thank you from me, too.\n\nFrom: Billing\nSent: Monday\nSubject: Invoice 88\n\nIt is corrected.\nNot the tax.",
   );
-  await log(ana).getByTestId("quoted-answers").getByText("Not the tax.").waitFor();
+  await log(ana).getByText("Thank you from me, too. > It is corrected. Not the tax.").waitFor();
   await log(ana).getByText("Not the customer", { exact: true }).waitFor();
 });
 
@@ -275,5 +275,8 @@ test("a visitor leaves an address and the page, and gets the answer by mail", as
   await sue.getByTestId("left").getByText("ida@home.example").waitFor({ timeout: 120_000 });
   await box(sue).fill("Yes, within a week.");
   await sue.keyboard.press("Enter");
-  expect((await mail.next("ida@home.example")).raw).toMatch(/Yes, within a week.*> Do you ship to Oslo/s);
+  const sent = await mail.next("ida@home.example");
+  expect(sent.raw).toMatch(/Yes, within a week.*> Do you ship to Oslo/s);
+  replyTo(sent, "ida@home.example", "Then I take two.");
+  await log(sue).getByText("Then I take two.").waitFor();
 });

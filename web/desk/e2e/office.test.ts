@@ -39,6 +39,14 @@ async function writes(page: Page, text: string): Promise<void> {
   await page.keyboard.type(text);
 }
 
+/** As a colleague would. */
+async function asksAsAdmin(page: Page, method: string, path: string, data?: object) {
+  const { token } = await (await fetch(`http://${TWO}/api/v1/login`, { method: "POST", body: '{"user":"admin","password":"admin"}', headers: { "Content-Type": "application/json" } })).json();
+  const answer = await page.request.fetch(`http://${TWO}/api/v1/configuration/${path}`, { method, data, headers: { Authorization: `Bearer ${token}` } });
+  expect(answer.status()).toBe(200);
+  return answer.json();
+}
+
 test("a flow is drawn, tried, saved and called", async () => {
   const page = await signsIn(await admins.newContext({ viewport: { width: 1600, height: 1000 } }), ONE, "admin");
   await opensAdmin(page, "flow");
@@ -115,6 +123,19 @@ test("a flow is drawn, tried, saved and called", async () => {
 
   await opensAdmin(page, "history");
   await page.getByRole("cell", { name: "Numbers: 2000" }).waitFor();
+
+  // A colleague's change of another step is merged into the open draft.
+  await opensAdmin(page, "flow/mirror?step=play");
+  await prompt.fill("Mine.");
+  const stored = await asksAsAdmin(page, "GET", "objects/flow/mirror");
+  await asksAsAdmin(page, "PUT", "objects/flow/mirror", { value: { text: stored.value.text.replace('"echo"', '"1000"') } });
+  await graph.getByText("1000").waitFor();
+  await saves(page);
+  const { steps } = (await asksAsAdmin(page, "GET", "objects/flow/mirror")).flow;
+  expect([steps.play.prompts[0], steps.transfer.number]).toEqual(["Mine.", "1000"]);
+
+  await page.locator("main .head").getByRole("button", { name: "Remove" }).click();
+  await expect(page.getByRole("dialog")).toContainText(/Numbers › 2000.*still uses “Mirror”/);
 });
 
 test("a menu is given phrases, and is tried by typing and with the microphone", async () => {
@@ -248,6 +269,37 @@ test("unsaved work outlives its tab, a setting is found and undone, and a remova
   await button("Undo").click();
   await expect(page.getByRole("spinbutton", { name: "Wrap-up time" })).toHaveValue("");
 
+  // A queue's agents are a part of its history, of Undo, and of its return from the archive.
+  await opensAdmin(page, "queue/new");
+  await writes(page, "售后");
+  const agents = page.getByRole("group", { name: "Agents", exact: true }).getByRole("button");
+  await agents.first().click();
+  await saves(page);
+  await page.getByRole("link", { name: "售后" }).click();
+  await agents.nth(1).click();
+  await saves(page);
+  await expect(page.getByTestId("history")).toContainText(`Agents: added ${await agents.nth(1).textContent()}`);
+  await button("Undo").click();
+  await expect(agents.nth(1)).toHaveAttribute("aria-pressed", "false");
+  await button("Remove").click();
+  await page.getByRole("dialog").getByRole("button", { name: "Remove" }).click();
+  await page.getByRole("link", { name: "Add queue" }).waitFor();
+  await opensAdmin(page, "archive");
+  await page.getByRole("row", { name: "售后" }).getByRole("button", { name: "Restore" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Restore" }).click();
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+  await opensAdmin(page, "queue");
+  await page.getByRole("link", { name: "售后" }).click();
+  await expect(agents.first()).toHaveAttribute("aria-pressed", "true");
+
+  // Keeping recordings for ever has to be chosen.
+  await opensAdmin(page, "retention/new");
+  await button("Save").click();
+  await page.getByText("This field is required.").waitFor();
+  await page.getByRole("checkbox", { name: "Keep for ever" }).check();
+  await saves(page);
+  await page.getByRole("cell", { name: "Keep for ever" }).waitFor();
+
   // An empty field is no error until Save.
   await opensAdmin(page, "number/new");
   await writes(page, "3000");
@@ -295,8 +347,15 @@ test("hours are drawn, and holidays come from a calendar file", async () => {
   await expect(page.getByRole("combobox", { name: "Fri to" })).toHaveValue("720");
   await expect(page.getByRole("button", { name: /^25 December/ })).toHaveAttribute("aria-pressed", "true");
 
+  // A colleague adds another holiday meanwhile.
+  await page.getByRole("button", { name: /^1 May/ }).click();
+  await asksAsAdmin(page, "PUT", "objects/calendar/office", { value: { closed: ["10-03", "12-25"] } });
+  await expect(page.getByRole("button", { name: /^3 October/ })).toHaveAttribute("aria-pressed", "true");
+  await saves(page);
+  expect((await asksAsAdmin(page, "GET", "objects/calendar/office")).value.closed).toEqual(["10-03", "12-25", `${new Date().getFullYear()}-05-01`]);
+
   await opensAdmin(page, "history");
-  await page.getByRole("button", { name: "Compare" }).nth(1).click();
+  await page.getByRole("button", { name: "Compare" }).nth(3).click();
   await page.getByText("Business hours: Office hours will be removed").waitFor();
   await page.getByRole("button", { name: "Restore" }).click();
   await page.locator(".ant-modal").getByRole("button", { name: "Restore" }).click();

@@ -94,6 +94,7 @@ test("an agent sees 15 rows, and the filters, the sorting and the page survive a
   await button(ana, "No.").click();
   await button(ana, "Next page").click();
   await lists(ana, [1051, 1052, 1053, 1054, 1055, 1056, 1057, 1058, 1059, 1060]);
+  await button(ana, "Filters").click();
   await ana.getByRole("combobox", { name: "Type" }).click();
   await ana.locator(".ant-select-dropdown").getByTitle("Refund").click();
   await button(ana, "No.").click();

@@ -63,7 +63,15 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
 
   await opens(rui);
   await reads(rui, /5 working days from/);
-  await presses(rui, "Mark reviewed");
+  // An action waits for the unsaved edit, and a double click acts once.
+  await presses(rui, "More");
+  await rui.getByRole("menuitem", { name: "Edit" }).or(rui.getByRole("button", { name: "Edit", exact: true })).click();
+  await rui.getByLabel("Description").fill("The driver refused the meter twice, at the station");
+  await rui.getByRole("button", { name: "Mark reviewed" }).dblclick();
+  await rui.getByRole("dialog").getByRole("button", { name: /^Save/ }).click();
+  await expect(rui.getByRole("listitem").filter({ hasText: /^Reviewed/ })).toHaveCount(1);
+  await expect(rui.locator(".order-text")).toHaveText(/at the station$/);
+  await expect(rui.getByTestId("order").getByRole("alert")).toHaveCount(0);
   await says(rui, "Assign");
   await opens(tao);
   await reads(tao, "对承办单位保密");
@@ -88,6 +96,13 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
   await presses(rui, "Submit");
   await reads(rui, "Someone else has just updated this order");
   await reads(rui, "已批评教育");
+  await expect(rui.getByLabel("Comment")).toHaveValue("Is the fare paid back?");
+  // Each action has its own words: those for the unit are not the answer to the caller.
+  await presses(rui, "Request rework");
+  await expect(rui.getByLabel("Comment")).toHaveValue("");
+  await rui.getByLabel("Comment").fill("Is the fare paid back?");
+  await presses(rui, "Approve reply");
+  await expect(rui.getByTestId("order").locator("textarea")).toHaveValue("已批评教育");
   await says(rui, "Request rework");
   await reads(tao, "Is the fare paid back?");
   await presses(tao, "回复");

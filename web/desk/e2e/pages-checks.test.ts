@@ -16,7 +16,7 @@ let checks: Checks;
 test.beforeAll(async () => {
   chromium = await browser(0);
   page = await chromium.newPage({ viewport: PHONE });
-  checks = new Checks(page);
+  checks = new Checks(page, { ids: ["ana", "call-back"], english: ["Save", "Refund"], names: ["Sales (ana)"] });
 });
 test.afterAll(async () => {
   await chromium?.close();
@@ -51,6 +51,13 @@ const FAULTS = [
   ["raw error", "an object", "<p>[object Object]</p>"],
   ["raw error", "a placeholder", "<p>还有{count}个</p>"],
   ["raw error", "a label", `<button aria-label="Call undefined">Call</button>`],
+  ["raw id", "a login", "<p>ana</p>"],
+  ["raw id", "a login among names", "<p>Support · ana</p>"],
+  ["raw id", "a login in Chinese", "<p>已分配给 ana。</p>"],
+  ["raw id", "a code in a sentence", "<p>Ended as call-back today</p>"],
+  ["English label", "a button", "<button>Save</button>"],
+  ["English label", "a type of order", "<p>类型：Refund</p>"],
+  ["broken figure", "a narrow column", `<div style="width: 40px; overflow-wrap: anywhere">12:34:56</div>`],
   ["early error", "an invalid field", `<input aria-label="Name" aria-invalid="true">`],
   ["early error", "an alert", `<div role="alert">A name is required</div>`],
 ] as const;
@@ -79,6 +86,8 @@ const MEANT = [
   ["a fixed bar above the text", `<div style="position: fixed; background: white">Bar</div>${LONG}`],
   ["tight lines", `<div style="font-size: 34px; line-height: 1">42</div><div>等待中</div>`],
   ["a short number field", `<input aria-label="Days" type="number" value="30" style="width: 50px">`],
+  ["names and sentences", "<p>Ana</p><p>Sales (ana)</p><p>ana@example.org</p><p>Save my banana</p>"],
+  ["a login to type", `<span translate="no">ana</span>`],
   ["code", `<code>{"name": null}</code>`],
 ] as const;
 

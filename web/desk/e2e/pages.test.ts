@@ -7,6 +7,7 @@ import type { Browser, Locator } from "@playwright/test";
 
 import { type Language, say } from "../src/text";
 import { expect, test } from "./harness";
+import { CHANGEABLES } from "./pages/changes";
 import { type Demo, PASSWORD, READERS, startDemo } from "./pages/demo";
 import { Reader, type View } from "./pages/reader";
 import { CALL_VIEWS, FRAME_VIEWS, VIEWS } from "./pages/views";
@@ -123,4 +124,16 @@ test("the forms of a call, from ringing to wrap-up", async () => {
     await reader.visit({ at: "desk", name: "wrap-up" });
   });
   expectNoFindings();
+});
+
+test("an open page follows what a colleague changes", async () => {
+  const [reader] = readers;
+  let count = 0;
+  for (const [what, { shownAt, change }] of Object.entries(CHANGEABLES))
+    for (const at of shownAt) {
+      const text = `Changed elsewhere ${++count}.`;
+      await reader!.goTo(at);
+      await change(demo, text);
+      await expect.soft(reader!.page.locator("main"), `${what} at ${at}`).toContainText(text);
+    }
 });

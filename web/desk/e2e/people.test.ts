@@ -2,7 +2,8 @@
 
 import type { ChildProcess } from "node:child_process";
 
-import type { Browser, Locator, Page } from "@playwright/test";
+import type { APIResponse, Browser, Locator, Page } from "@playwright/test";
+import type { Http } from "tandem-client";
 
 import { opensAdmin, saves } from "./admin";
 import { expect, test } from "./harness";
@@ -22,8 +23,13 @@ id = "zoe"
 name = "Zoe Old"
 email = "zoe@example.com"
 [[agent]]
+id = "eva"
+password = "eva"
+email = "eva@example.com"
+[[agent]]
 id = "root"
 password = "root"
+email = "root@example.com"
 role = "administrator"
 [[queue]]
 id = "support"
@@ -55,7 +61,9 @@ test("a person keeps their id and password, whoever gets their username", async 
   const open = (path: string): Promise<unknown> => admin.goto(`http://${SERVER}/#/${path}`);
   const username = admin.getByRole("textbox", { name: "Username", exact: true });
   await open("admin/agent/zoe");
+  await username.fill("unsaved");
   await press(admin, "Invite");
+  await admin.getByRole("dialog").getByRole("button", { name: "Discard" }).click();
   await admin.getByText("The link was mailed to zoe@example.com.").waitFor();
   const link = (await admin.getByTestId("link").textContent()) ?? "";
   expect((await mail.next("zoe@example.com")).raw).toContain(link);
@@ -92,6 +100,47 @@ test("a person keeps their id and password, whoever gets their username", async 
   await press(admin.getByRole("dialog"), "Restore");
   await admin.getByRole("row", { name: "Zoe Old" }).waitFor({ state: "detached" });
   expect([await idOf("佐伊"), await idOf("zoe")]).toEqual(["zoe", "zoe-2"]);
+});
+
+test("a forgotten password is replaced by a mailed link, and nothing changes before that", async () => {
+  const page = await (await chromium.newContext()).newPage();
+  const post = (path: string, data: object, headers = {}): Promise<APIResponse> =>
+    page.request.post(`http://${SERVER}/api/v1/${path}`, { data, headers });
+  const signIn = async (password: string): Promise<number> => (await post("login", { user: "eva", password })).status();
+  const linkIn = async (to: string): Promise<string> =>
+    /http:\S+/.exec((await mail.next(`${to}@example.com`)).raw)?.[0] ?? "";
+  await page.goto(`http://${SERVER}/`);
+  await press(page, "Forgot password?");
+  await page.getByLabel("Username or email address").fill("eva@example.com");
+  await press(page, "Mail me a link");
+  await page.getByText("a link is on its way").waitFor();
+  expect(await serious(page)).toEqual([]);
+  const link = await linkIn("eva");
+
+  for (const user of ["nobody", "admin", "root", "eva"]) {
+    const answer = await post("sign-in/forgot-password", { user }, { host: "other.example" });
+    expect([answer.status(), await answer.text()]).toEqual([204, ""]);
+  }
+  const second = await linkIn("root");
+  expect([link, second].map((url) => url.split("#")[0])).toEqual([`http://${SERVER}/`, `http://${SERVER}/`]);
+  expect(await signIn("eva")).toBe(200);
+
+  await page.goto("about:blank");
+  await page.goto(link);
+  await page.locator("#password").fill("a quiet morning");
+  await press(page, "Save password");
+  await page.getByText("Your password is saved.").waitFor();
+  expect([await signIn("eva"), await signIn("a quiet morning")]).toEqual([401, 200]);
+  expect((await post("sign-in/link", { token: link.split("/").pop() })).status()).toBe(404);
+
+  const { token } = await (await post("login", { user: "root", password: "root" })).json();
+  const outcomes = async (): Promise<string[]> => {
+    const headers = { authorization: `Bearer ${token}` };
+    const log = await page.request.get(`http://${SERVER}/api/v1/audit-log?action=request-password-link`, { headers });
+    const { items }: Http.PageOfAuditEntry = await log.json();
+    return [...new Set(items.map(({ person, refused }) => `${person} ${refused}`))].sort();
+  };
+  await expect.poll(outcomes).toEqual(["admin true", "eva false", "eva true", "null true", "root false"]);
 });
 
 test("two administrators make the first centre settings at the same time", async () => {

@@ -98,26 +98,60 @@ test("the buyer's value is on their page, and a custom segment finds them", asyn
   await expect(sue.getByTestId("value")).toContainText("125.00 Score 3", { useInnerText: true });
 });
 
-test("the form asks which customer buys if several share the number", async () => {
+test("the form asks who has a known number, shows a new price, and asks for a missing address", async () => {
   const headers = { "Content-Type": "application/json" };
   const body = JSON.stringify({ user: "sue", password: "sue" });
   const login = await fetch(`http://${SERVER}/api/v1/login`, { method: "POST", headers, body });
   const { token } = (await login.json()) as { token: string };
-  const added = await fetch(`http://${SERVER}/api/v1/customers/00000000000000a1`, {
-    method: "PUT",
-    headers: { ...headers, Authorization: `Bearer ${token}` },
-    body: JSON.stringify({ name: "Bob Smith", version: 0, contacts: [{ channel: "phone", address: "+49305550100" }] }),
-  });
-  expect(added.status).toBe(200);
+  async function put(path: string, json: object): Promise<void> {
+    const request = { method: "PUT", headers: { ...headers, Authorization: `Bearer ${token}` } };
+    const answer = await fetch(`http://${SERVER}/api/v1/${path}`, { ...request, body: JSON.stringify(json) });
+    expect(answer.status).toBe(200);
+  }
   await sue.goto(`http://${SERVER}/#/sales/orders?dialog=new`);
   await fill({ "Phone number": "+49305550100" });
   await sue.getByLabel("Add a product").click();
   await sue.getByTitle(/^Green tea/).click();
   await click("Place order");
-  await sue.getByLabel("Several customers").click();
-  await sue.getByTitle(/^Bob/).click();
+  await shows("new-sales-order", "Choose who is buying.");
+  await sue.getByRole("radio", { name: "Alice Smith · 7 Lime Road" }).check();
+  await expect(sue.getByLabel("Delivery address")).toHaveValue("7 Lime Road");
+  await put("customers/00000000000000a1", {
+    name: "Bob Smith",
+    contacts: [{ channel: "phone", address: "+49305550100" }],
+  });
+  await sue.getByRole("radio", { name: "Bob Smith" }).check();
+
+  // The price changes while the order is on its way.
+  const raise = (): Promise<void> => put("sales/products/P1", { name: "Green tea", price: 1_400 });
+  await sue.route("**/api/v1/sales/orders", (route) => raise().then(() => route.continue()), { times: 1 });
   await click("Place order");
+  await click("Place without an address");
+  await shows("new-sales-order", "Green tea now costs 14.00");
+  await shows("new-sales-order", "The price has changed from 12.50 to 14.00.");
+  await sue.getByRole("button", { name: "Place without an address" }).waitFor({ state: "detached" });
+  await click("Place order");
+  await click("Place without an address");
   await shows("order", "Bob Smith");
+  await shows("sale", "Unpaid 14.00");
+
+  await click("Ship");
+  await click("Confirm");
+  await sue.getByText("Enter the delivery address before shipping.").waitFor();
+  await fill({ "Delivery address": "9 Oak Road" });
+  await click("Confirm");
+  await expect(sue.getByTestId("sale")).toContainText(/Shipped.*9 Oak Road/s);
+
+  // A save keeps what a colleague has saved a moment before.
+  await sue.goto(`http://${SERVER}/#/sales/products`);
+  await sue
+    .getByRole("row", { name: /Green tea/ })
+    .getByRole("button")
+    .click();
+  await fill({ Category: "Teas" });
+  await put("sales/products/P1", { name: "Green tea", price: 1_500 });
+  await click("Save");
+  await expect(sue.getByRole("row", { name: /Green tea/ })).toContainText(/Teas\s*15\.00/);
 });
 
 test("an import of past orders asks for the order of dates", async () => {

@@ -11,6 +11,7 @@ import type { AxeResults } from "axe-core";
 import { type Browser, type BrowserContext, chromium, type Frame, type Page } from "playwright-core";
 
 import { logOf, opened, until } from "../../client/dist/test/cluster.js";
+import { losingAnswers } from "./lost-answers";
 import { loadAxe } from "./pages/checks";
 
 const folder = mkdtempSync(join(tmpdir(), "tandem-desk-"));
@@ -33,7 +34,7 @@ export async function browser(hertz: number | string, ...flags: string[]): Promi
       `--use-file-for-fake-audio-capture=${voice(hertz)}`, "--autoplay-policy=no-user-gesture-required",
       "--disable-background-networking", "--disable-component-update", "--disable-sync", ...flags,
     ],
-  });
+  }).then(losingAnswers);
 }
 
 /** Somebody at a page of this node, logged in; their password is their name. */

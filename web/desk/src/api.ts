@@ -5,8 +5,13 @@
 
 import { fetchInTurn, type ErrorBody, type Role } from "tandem-client";
 
-import { NO_ANSWER, PROXY_LIMIT } from "./errors";
+import { BROKE_OFF, NO_ANSWER, PROXY_LIMIT } from "./errors";
 import { HOME } from "./home";
+import { Once } from "./once";
+import { Refused } from "./refused";
+import { type Call, type Gives, type Input, isRead, methodOf, pathOf, type Route, type Takes, urlOf } from "./routes";
+
+export { codeOf, Refused } from "./refused";
 
 export interface Person {
   token: string;
@@ -23,21 +28,16 @@ interface Question {
   method?: string;
   json?: unknown;
   /** In place of JSON. */
-  body?: Blob;
+  body?: Blob | undefined;
   /** Milliseconds until an answer, where it takes longer than usual. */
-  within?: number;
+  within?: number | undefined;
+  /** In place of `within`. */
+  signal?: AbortSignal;
   /** It has a password, whose check may have to wait for its turn. */
   waitsTurn?: boolean;
   token?: string;
   keepalive?: boolean;
-  idempotencyKey?: string;
-}
-
-/** A question was refused, or nobody answered it. */
-export class Refused extends Error {
-  constructor(readonly body: ErrorBody) {
-    super(body.message);
-  }
+  idempotencyKey?: string | undefined;
 }
 
 const ANSWER_WITHIN_MS = 8_000;
@@ -58,7 +58,28 @@ export class Api {
   servers: string[] = [HOME];
   /** Told when somebody has to log in again. */
   isOver: () => void = () => undefined;
+  /** Resolves once no form about this path has unsaved changes, or at once for the save of a form. It rejects if the user cancels. */
+  settle: (path: string, savedForm?: string) => Promise<void> = async () => undefined;
+  /** Told of each write that was tried, also of a refused one: what the screen shows may be the reason. */
+  onWrite: (route: Route) => void = () => undefined;
+  /** Prepares an error for people, before it is thrown. */
+  explain: (error: ErrorBody) => Promise<void> = async () => undefined;
   private renewing: Promise<string | undefined> | undefined;
+  private readonly once = new Once();
+
+  /** Every request of a page. A write acts once, and first asks about the unsaved forms that it depends on. */
+  readonly call: Call = async (route, input, { timeoutMs, isQuiet, ignoresDrafts, keepalive = false, form } = {}) => {
+    const { json, body } = input as Input;
+    const [url, question] = [urlOf(route, input), { method: methodOf(route), json, body, within: timeoutMs, keepalive }];
+    if (isRead(route, input as Input)) return this.ask(url, question);
+    if (!isQuiet && !ignoresDrafts) await this.settle(pathOf(route, input as Input), form);
+    const send = (idempotencyKey?: string) => this.ask<Gives<typeof route>>(url, { ...question, idempotencyKey });
+    try {
+      return await this.once.write({ target: `${question.method} ${url}`, content: body ?? json, isQuiet, send });
+    } finally {
+      if (!isQuiet) this.onWrite(route);
+    }
+  };
 
   /** Who is logged in at this browser, if anybody is. */
   async resume(): Promise<Person | undefined> {
@@ -123,7 +144,7 @@ export class Api {
   }
 
   /** Asks the nodes one after the other until one answers. A token that holds no more is renewed once. */
-  async ask<T>(path: string, init: Question = {}): Promise<T> {
+  private async ask<T>(path: string, init: Question = {}): Promise<T> {
     const { person } = this;
     try {
       return await this.askAll<T>(path, init);
@@ -146,7 +167,7 @@ export class Api {
         last = new Refused(body as ErrorBody);
         if (last.body.code !== "unavailable") throw last;
       } catch (error) {
-        if (error instanceof Refused) throw error;
+        if (error instanceof Refused) throw await this.explain(error.body).then(() => error);
       }
       // Who answered last is asked first.
       this.servers.push(this.servers.shift()!);
@@ -154,19 +175,25 @@ export class Api {
     throw last;
   }
 
-  /** The bytes of a recording or a workbook, which may take its time to be made. */
-  async file(path: string, init: Question = {}): Promise<Blob> {
-    const answer = await this.fetch(this.servers[0]!, path, { within: FILE_WITHIN_MS, ...init });
+  /** The bytes of a file. It may take its time to begin, and any time to arrive. Browsers keep a large blob on disk. */
+  async download<R extends Route>(route: R, input: Takes<R>): Promise<Blob> {
+    const { json, body } = input as Input;
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(), FILE_WITHIN_MS);
+    const asked = this.fetch(this.servers[0]!, urlOf(route, input), { method: methodOf(route), json, body, signal: late.signal });
+    const answer = await asked.finally(() => clearTimeout(timer));
     if (!answer.ok) throw new Refused((await read(answer)) as ErrorBody);
-    return answer.blob();
+    return answer.blob().catch(() => {
+      throw new Refused({ code: "unavailable", message: "the download broke off", reason: { code: BROKE_OFF, params: {} } });
+    });
   }
 
-  private fetch(server: string, path: string, { method = "GET", json, body, within = ANSWER_WITHIN_MS, waitsTurn, token = this.person?.token, keepalive = false, idempotencyKey }: Question): Promise<Response> {
+  private fetch(server: string, path: string, { method = "GET", json, body, within = ANSWER_WITHIN_MS, signal, waitsTurn, token = this.person?.token, keepalive = false, idempotencyKey }: Question): Promise<Response> {
     const headers: Record<string, string> = {};
     if (token) headers["Authorization"] = `Bearer ${token}`;
     if (idempotencyKey) headers["Idempotency-Key"] = idempotencyKey;
     if (json !== undefined) headers["Content-Type"] = "application/json";
     const init = { method, headers, keepalive, ...(json === undefined ? {} : { body: JSON.stringify(json) }), ...(body ? { body } : {}) };
-    return waitsTurn ? fetchInTurn(server, path, init) : fetch(server + path, { ...init, signal: AbortSignal.timeout(within) });
+    return waitsTurn ? fetchInTurn(server, path, init) : fetch(server + path, { ...init, signal: signal ?? AbortSignal.timeout(within) });
   }
 }

@@ -9,7 +9,7 @@ const branding = new Shown<Http.Branding>({ hidden_modules: [], setting_up: fals
 
 /** If no node answers, the desk says so elsewhere, and keeps its look. */
 export async function loadBranding(api: Api): Promise<void> {
-  const loaded = await api.ask<Http.Branding>("/api/v1/branding").catch(() => undefined);
+  const loaded = await api.call("GET /branding", {}).catch(() => undefined);
   if (loaded && JSON.stringify(loaded) !== JSON.stringify(branding.get())) branding.set(loaded);
 }
 

@@ -48,7 +48,7 @@ export function useCommand(): (command: Do) => Promise<boolean> {
   const { t } = useText();
   return useCallback(async (command) => {
     try {
-      if (command.do === "dial" && !(await mayDial(desk.api, { message, modal }, t, command.to))) return false;
+      if (command.do === "dial" && !(await mayDial(desk.api, { message, modal }, t, command.to.replace(/^tel:/, "")))) return false;
       await desk.command(command);
       return true;
     } catch (error) {

@@ -7,15 +7,16 @@ import { Client, shuffled, urlsBeside, NotDone, type Change, type Do, type News,
 
 import { Refused, type Api, type Person } from "./api";
 import { AudioMeter, type AudioFault } from "./audio-meter";
+import { draftsOf } from "./drafts";
 import { IS_EMBEDDED, SIGN_IN } from "./embed/place";
 import { errorText, pageLanguage } from "./errors";
 import { after, emptyFloor, ownCall, type Floor, type Last } from "./floor";
 import { Directory } from "./house";
 import { Notes } from "./notes";
+import { SnapshotPoll } from "./older-node";
 import { BrowserPhone, KEPT, RINGS_AT, type PhoneState } from "./phone";
 import { rememberNodes } from "./reloading";
 import { usableServers } from "./servers";
-import { isAtLeast } from "./rights";
 import { Shown } from "./shown";
 import { ringer, rings } from "./sound";
 import { Tabs } from "./tabs";
@@ -94,6 +95,8 @@ export class Desk {
   readonly lights = new Shown<Lights>({ connection: "connecting", phone: { is: "off" } });
   /** What happened to work orders and conversations last. */
   readonly changes = new Shown<Change[]>([]);
+  /** The kinds of data that anybody has written in the last second. */
+  readonly written = new Shown<string[]>([]);
   readonly phone: BrowserPhone;
   readonly speaker = new Audio();
   /** Of the call in progress. */
@@ -105,6 +108,8 @@ export class Desk {
   private timers: ReturnType<typeof setInterval>[] = [];
   private isRinging = false;
   private waiting: News[] = [];
+  /** Only while the node sends no views. */
+  private poll: SnapshotPoll | undefined;
   /** Until then a call that rings here is one that somebody asked for in this page. */
   private lifts = 0;
   private rangAt = 0;
@@ -112,7 +117,8 @@ export class Desk {
   constructor(readonly api: Api, readonly person: Person) {
     const last = sessionStorage.getItem(LAST);
     this.floor = new Shown({ ...emptyFloor(person.agent), ...(last ? { last: JSON.parse(last) as Last } : {}) });
-    this.directory = new Directory(api, isAtLeast(person, "agent", "system"));
+    this.directory = new Directory(api);
+    api.explain = (error) => this.directory.explain(error);
     this.notes = new Notes(person.agent, (command) => this.command(command), () => this.state === "wrap-up");
     this.tabs = new Tabs(`tandem.desk.${person.agent}`, { onRole: () => this.takeRole(), onMessage: (message) => this.hearTab(message) });
     this.client = this.newClient();
@@ -178,12 +184,15 @@ export class Desk {
   async command(command: Do): Promise<ResultView> {
     if (this.lights.get().connection === "lost" && (await this.doesAtPhone(command))) return { is: "done" };
     if (BEGINS_AT_PHONE.includes(command.do)) this.operate("expectCall");
-    return this.client.command(command);
+    return this.client.command(command).catch(async (error: unknown) => {
+      if (error instanceof NotDone) await this.directory.explain(error.error);
+      throw error;
+    });
   }
 
   /** Without a connection a command would wait, so the phone hangs up and dials emergency numbers itself. Answers whether it has. */
   private async doesAtPhone(command: Do): Promise<boolean> {
-    const to = ("to" in command && command.to?.replace(/[\s()#.-]/g, "")) || "";
+    const to = ("to" in command && command.to?.replace(/^tel:|[\s()#.-]/g, "")) || "";
     // Only a connected phone knows the emergency numbers.
     if (command.do === "dial" && MAY_BE_EMERGENCY.test(to) && !isPhoneOn(this.lights.get().phone)) await this.takePhone();
     const { phone, emergencyNumbers, isElsewhere } = this.lights.get();
@@ -262,6 +271,8 @@ export class Desk {
       signIn: this.isHolder,
       changes: true,
       team: true,
+      views: true,
+      written: true,
       ...(session ? { session } : {}),
     });
   }
@@ -349,6 +360,7 @@ export class Desk {
     sessionStorage.removeItem(SESSION);
     if (why !== "signed-out") return;
     sessionStorage.removeItem(LAST);
+    draftsOf(this.person.agent).dropThoseOfTab();
     this.api.person = undefined;
     this.stop();
   }
@@ -371,6 +383,8 @@ export class Desk {
 
   private hear(news: News): void {
     if (news.is === "changes") return this.changes.set(news.changes);
+    if (news.is === "written" && news.topics.includes("configuration")) this.directory.askAgain();
+    if (news.is === "written") return this.written.set(news.topics);
     if (news.is === "team") return this.directory.hear(news.team);
     if (news.is === "connected") {
       const { session, servers } = news.welcome;
@@ -381,6 +395,10 @@ export class Desk {
       if (!IS_EMBEDDED) rememberNodes(known);
       this.phone.follow(news.server);
       this.light({ connection: "connected", server: news.server });
+      this.poll = news.welcome.views ? undefined : new SnapshotPoll(this.person.agent, () => this.client.subscribe({}));
+      this.poll?.askNow();
+    } else if (news.is === "events") {
+      this.poll?.hear(news.events.events);
     } else if (news.is === "disconnected") {
       // A proxy picks the node by this cookie. When a second try has failed too, a new value leads to another one.
       if (this.lights.get().connection === "lost" && this.api.servers.length < 2) document.cookie = `tandem_route=${Math.random()}`;
@@ -389,8 +407,9 @@ export class Desk {
       this.hearEnd(news.why);
     }
     this.waiting.push(news);
-    const { agent } = this.person;
-    const isUrgent = news.is === "events" && news.events.events.some((event) => ["offered", "offer-ended", "established"].includes(event.event) && "agent" in event && event.agent === agent);
+    // A view follows the events of its change, so both are shown together.
+    const { present = "" } = this.floor.get();
+    const isUrgent = news.is === "snapshot" || (news.is === "views" && (news.views.gone.includes(present) || news.views.calls.some(({ id, own }) => own || id === present)));
     if (isUrgent) this.show();
     else if (this.waiting.length === 1) setTimeout(() => this.show(), SHOW_WITHIN_MS / 2);
     // At once, also in a tab that nobody looks at: there timers may wait for a second.
@@ -433,8 +452,8 @@ export class Desk {
 }
 
 /** What went wrong, for people. */
-export function wrong(error: unknown): string {
+export function wrong(error: unknown, named?: (value: string) => string): string {
   const body = error instanceof NotDone ? error.error : error instanceof Refused ? error.body : undefined;
-  if (body) return errorText(pageLanguage(), body);
+  if (body) return errorText(pageLanguage(), body, named);
   return error instanceof Error ? error.message : String(error);
 }

@@ -1,12 +1,12 @@
 // Saves what a page or a sheet shows as a file, or says why that failed.
 
-import { App, Button, Dropdown } from "antd";
-import { type ReactNode, useState } from "react";
+import { Button, Dropdown } from "antd";
+import type { ReactNode } from "react";
 
 import { useText } from "./context";
 import { saveAs } from "./customers/save";
-import { wrong } from "./desk";
 import { Icon } from "./frame/icons";
+import { useWrite } from "./write";
 
 interface Props {
   /** The file's name, without its extension. */
@@ -24,16 +24,8 @@ const formatName = (format: string): string => (format === "xlsx" ? "Excel" : fo
 
 export function ExportButton({ name, formats = ["xlsx"], file, label, ...rest }: Props): ReactNode {
   const { t } = useText();
-  const { message } = App.useApp();
-  const [isBusy, setBusy] = useState(false);
-
-  function save(format: string): void {
-    setBusy(true);
-    file(format)
-      .then((blob) => saveAs(blob, `${name}.${format}`))
-      .catch((error: unknown) => void message.error(wrong(error)))
-      .finally(() => setBusy(false));
-  }
+  const { run, isBusy } = useWrite();
+  const save = (format: string) => run(async () => saveAs(await file(format), `${name}.${format}`));
   const button = {
     ...rest,
     loading: isBusy,

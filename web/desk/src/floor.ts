@@ -1,12 +1,14 @@
-// What a person sees of the call centre: agents, calls and queues, from a snapshot and what happened since.
+// What a person sees of the call centre: agents, calls and queues, from a snapshot and what has changed since.
 //
 // Pure: news in, another floor out. An agent's floor has the own state, the own calls and the own queues;
-// a supervisor's has everybody's.
+// a supervisor's has everybody's. Only the node's views change calls. Events say what a view cannot: how one's own call ended.
 
 import type {
-  Agent, Alarm, CallView, Caller, DialFailure, EventView, KnownCaller, News, QueueView, ScreenPop, SupervisionMode,
-  TalkerView,
+  Agent, Alarm, CallAction, Caller, DeskCall, DialFailure, EventView, KnownCaller, News, OwnView, QueueView, RecordingState, ScreenPop,
+  ViewsFrame,
 } from "tandem-client";
+
+import { viewsOf } from "./older-node";
 
 /** A call as pages show it. */
 export interface Call {
@@ -17,26 +19,21 @@ export interface Call {
   queue?: string | undefined;
   queueName?: string | undefined;
   arrived: number;
-  /** Since when it is in this phase, as far as that is known. */
+  /** Since when the agent talks; until then, when it began. */
   since: number;
-  phase: CallView["phase"];
+  phase: DeskCall["phase"];
   /** Who talks, or talked last. */
   agent?: string | undefined;
   /** Whom it is offered to. */
   offeredTo: string[];
   priority: number;
   variables: Record<string, string>;
-  held: boolean;
-  muted: boolean;
-  recording: boolean;
-  recordingPaused: boolean;
-  /** Who is asked meanwhile. */
-  consultation?: { to: string; answered: boolean; aside: boolean } | undefined;
-  parties: number;
-  /** Who else talks, for the person at this desk. */
-  others: { leg: number; name: string }[];
+  recording: RecordingState;
   callBack?: string | undefined;
-  supervisedBy?: { agent: string; of: string; mode: SupervisionMode } | undefined;
+  /** `called` without the trunk prefix, if it has one. */
+  calledCustomer?: string | undefined;
+  /** Present if the person at this desk is in it. */
+  own?: OwnView | undefined;
 }
 
 /** A call that rings for the person at this desk. */
@@ -49,6 +46,8 @@ export interface Offer {
   known?: KnownCaller | undefined;
   /** The colleague who asks, if it is a consultation. */
   askedBy?: string | undefined;
+  /** The person has transferred or parked it, and nobody has taken it. */
+  isReturned?: boolean | undefined;
 }
 
 /** A call that is over, while something can still be said about it. */
@@ -72,8 +71,16 @@ export interface Floor {
   nodes: Record<number, boolean>;
   offer?: Offer | undefined;
   last?: Last | undefined;
-  /** The number that the person at this desk did not reach, until their next call. */
-  failed?: { to: string; failure: DialFailure } | undefined;
+  /** The id of the person's call, if `calls` still has it. */
+  present?: string | undefined;
+  /** The call that the person's events are about. Its view may be gone by the time they say how it ended. */
+  latest?: Call | undefined;
+  /** What the latest offer said about its caller. */
+  known?: { call: string; caller: KnownCaller | undefined } | undefined;
+  /** The number that the person dialled or consulted last, and whether their own phone has yet to answer. */
+  dialled?: { call: string; to: string; awaitsOwnPhone: boolean } | undefined;
+  /** The number that the person did not reach, until their next call. Without a `failure`, their own phone did not answer. */
+  failed?: { to: string; failure?: DialFailure } | undefined;
   /** Counts changes of one's own mailbox, and of the calls to return in one's queues. */
   mailboxChanges?: number;
 }
@@ -86,25 +93,19 @@ export function emptyFloor(me: string): Floor {
 
 /** The call that the person at this desk is in. */
 export function ownCall(floor: Floor): Call | undefined {
-  const state = floor.agents[floor.me];
-  return state?.call ? floor.calls[state.call] : undefined;
+  const call = floor.calls[floor.present ?? ""];
+  return call?.own ? call : undefined;
+}
+
+/** Whether the node would carry out this command of the person at this desk. */
+export function can(call: Call | undefined, action: CallAction): boolean {
+  return call?.own?.actions.includes(action) ?? false;
 }
 
 /** Whom a call is about: who called, or who was called from here. */
-export function customerOf(call: Pick<Call, "direction" | "caller" | "called" | "callBack">): Caller {
+export function customerOf(call: Pick<Call, "direction" | "caller" | "called" | "calledCustomer" | "callBack">): Caller {
   if (call.callBack) return { ...call.caller, number: call.callBack };
-  return call.direction === "outbound" ? { number: call.called } : call.caller;
-}
-
-/** What a call came to, in the words of its queue. */
-export function resultOf(floor: { queues: Record<string, Pick<QueueView, "dispositions">> }, call: { queue?: string | null; disposition?: string | null }): string | undefined {
-  const code = call.disposition;
-  if (!code || !call.queue) return code || undefined;
-  const queue = floor.queues[call.queue];
-  if (queue) return queue.dispositions[code] || code;
-  // Agents know only their own queues, which may have the same code.
-  const label = Object.values(floor.queues).map(({ dispositions }) => dispositions[code]).find(Boolean);
-  return label ?? code.charAt(0).toUpperCase() + code.slice(1).replace(/[-_]/g, " ");
+  return call.direction === "outbound" ? { number: call.calledCustomer ?? call.called } : call.caller;
 }
 
 /** The floor after this news. */
@@ -113,29 +114,22 @@ export function after(floor: Floor, news: News, now = Date.now()): Floor {
     case "snapshot": {
       const { snapshot } = news;
       const agents = byId(snapshot.agents);
-      const queues = byId(snapshot.queues);
-      const calls = Object.fromEntries(snapshot.calls.map((call) => [call.id, { ...ofView(call, agents, floor.me), queueName: queues[call.queue ?? ""]?.name }]));
-      const ringing = snapshot.calls.find((call) => call.offered_to?.includes(floor.me));
-      const offer = ringing && {
-        call: ringing.id,
-        atPhone: agents[floor.me]?.state === "ringing" && floor.offer?.atPhone === true,
-        since: agents[floor.me]?.since ?? snapshot.at,
-        until: agents[floor.me]?.until ?? snapshot.at,
-        known: floor.offer?.call === ringing.id ? floor.offer.known : undefined,
-        askedBy: ringing.legs.find((leg) => leg.number === ringing.consultation?.by)?.agent ?? undefined,
-      };
+      const views = { is_complete: true, calls: snapshot.views ?? viewsOf(snapshot, floor.me), gone: [] };
+      const shown = withViews({ ...floor, agents }, views);
       return {
-        ...floor, agents, calls, offer,
+        ...shown,
         index: snapshot.index,
         clockOff: snapshot.at - now,
-        queues,
+        queues: byId(snapshot.queues),
         reasons: snapshot.reasons,
-        last: floor.last?.call.id === agents[floor.me]?.last_call && !ownCall({ ...floor, agents, calls }) ? floor.last : undefined,
+        last: floor.last?.call.id === agents[floor.me]?.last_call && (shown.offer || !ownCall(shown)) ? floor.last : undefined,
       };
     }
+    case "views":
+      return withViews(floor, news.views);
     case "events":
       return news.events.events.reduce(
-        (floor, event) => happened(withFailure(floor, event), event, news.events.at),
+        (floor, event) => happened("agent" in event && event.agent === floor.me ? ownEvent(floor, event) : floor, event),
         { ...floor, index: news.events.index, clockOff: news.events.at - now },
       );
     case "connected":
@@ -147,25 +141,78 @@ export function after(floor: Floor, news: News, now = Date.now()): Floor {
       return { ...floor, alarms: without(floor.alarms, news.alarm.id) };
     case "changes":
     case "team":
+    case "written":
     case "disconnected":
     case "over":
       return floor;
   }
 }
 
-function withFailure(floor: Floor, event: EventView): Floor {
-  if (!("agent" in event) || event.agent !== floor.me) return floor;
-  if ("failure" in event && event.failure) {
-    const call = floor.calls[event.call];
-    const to = event.event === "consultation-ended" ? call?.consultation?.to : call && customerOf(call).number;
-    // A supervisor is told twice, and has forgotten the call by the second time.
-    return { ...floor, failed: { to: to ?? floor.failed?.to ?? "", failure: event.failure } };
-  }
-  const isNext = ["dialing", "delivered", "consulting", "established", "cleared"].includes(event.event);
-  return isNext && floor.failed ? { ...floor, failed: undefined } : floor;
+function withViews(floor: Floor, { is_complete, calls: views, gone }: ViewsFrame): Floor {
+  const changed = views.map(ofView);
+  const calls = { ...(is_complete ? {} : floor.calls), ...byId(changed) };
+  for (const id of gone) delete calls[id];
+  const own = changed.find((call) => call.own);
+  // Views can be ahead of events, so the next call may ring before the end of this one is told.
+  const latest = own && (own.id === floor.latest?.id || !own.own?.offer) ? own : floor.latest;
+  return withOffer({ ...floor, calls, latest, present: own?.id ?? floor.present });
 }
 
-function happened(floor: Floor, event: EventView, at: number): Floor {
+function withOffer(floor: Floor): Floor {
+  const call = ownCall(floor);
+  if (!call?.own?.offer) return { ...floor, offer: undefined };
+  const { at_phone: atPhone, since, until, is_returned: isReturned } = call.own.offer;
+  const known = floor.known?.call === call.id ? floor.known.caller : undefined;
+  return { ...floor, offer: { call: call.id, atPhone, since, until, isReturned, known, askedBy: call.own.consultation?.by ?? undefined } };
+}
+
+/** The causes with which a call ends when somebody gives it up. */
+const GIVEN_UP = ["hung-up", "cancelled", "withdrawn", "transferred"];
+
+/** An event about the person at this desk. */
+function ownEvent(floor: Floor, event: EventView): Floor {
+  switch (event.event) {
+    case "offered":
+      return withOffer({ ...named(floor, event.call), known: { call: event.call.id, caller: event.known ?? undefined } });
+    case "dialing":
+      return { ...named(floor, event.call), failed: undefined, dialled: { call: event.call.id, to: event.call.called, awaitsOwnPhone: true } };
+    case "delivered":
+      return { ...floor, failed: undefined, dialled: undefined };
+    case "consulting":
+      return { ...floor, failed: undefined, dialled: { call: event.call, to: event.to, awaitsOwnPhone: false } };
+    case "established":
+      return { ...named(floor, event.call), failed: undefined, dialled: undefined, last: undefined };
+    case "consultation-ended":
+      return event.failure ? { ...floor, failed: { to: floor.dialled?.to ?? floor.latest?.own?.consultation?.to ?? "", failure: event.failure } } : floor;
+    case "offer-ended":
+      return event.failure ? { ...floor, failed: { to: latestNumber(floor), failure: event.failure } } : floor;
+    case "cleared": {
+      const { latest, dialled } = floor;
+      const lacksPhone = dialled?.call === event.call && dialled.awaitsOwnPhone && event.by === "system" && !GIVEN_UP.includes(event.cause);
+      const failed = event.failure || lacksPhone ? { to: latestNumber(floor), ...(event.failure && { failure: event.failure }) } : undefined;
+      // Who only listened has nothing to say about it.
+      const isOwn = latest?.id === event.call && latest.own?.part !== "supervisor";
+      return { ...floor, failed, dialled: undefined, last: isOwn ? { call: latest } : floor.last };
+    }
+    case "disposed":
+      return floor.last?.call.id === event.call ? { ...floor, last: { ...floor.last, disposition: event.disposition } } : floor;
+    default:
+      return floor;
+  }
+}
+
+/** A call may end before any view of it is sent, as when the connection is lost meanwhile. It still needs its result. */
+function named(floor: Floor, pop: ScreenPop): Floor {
+  if (floor.latest?.id === pop.id) return floor;
+  const view: DeskCall = { ...pop, phase: "ended", since: pop.arrived, offered_to: [], recording: "off" };
+  return { ...floor, latest: floor.calls[pop.id] ?? ofView(view) };
+}
+
+function latestNumber({ latest }: Floor): string {
+  return latest ? customerOf(latest).number : "";
+}
+
+function happened(floor: Floor, event: EventView): Floor {
   switch (event.event) {
     case "agent-state": {
       const known = floor.agents[event.agent];
@@ -173,88 +220,12 @@ function happened(floor: Floor, event: EventView, at: number): Floor {
       const { state, since, reason, until, call } = event;
       return withAgent(withStaff(floor, known, state), { ...known, state, since, reason: reason ?? null, until: until ?? null, call: call ?? null });
     }
-    case "offered": {
-      const pop = ofPop(event.call, at, floor.calls[event.call.id]);
-      const offeredTo = [...pop.offeredTo.filter((agent) => agent !== event.agent), event.agent];
-      // A customer does not wait again because their agent consults somebody else.
-      const isAside = event.asked_by != null && event.agent !== floor.me;
-      const told = withCall(floor, { ...pop, phase: isAside ? pop.phase : "offered", offeredTo });
-      if (event.agent !== floor.me) return told;
-      const { at_phone: atPhone, until, known, asked_by: askedBy } = event;
-      return { ...told, offer: { call: pop.id, atPhone, since: at, until, known: known ?? undefined, askedBy: askedBy ?? undefined } };
-    }
-    case "offer-ended": {
-      const told = event.agent === floor.me ? { ...floor, offer: undefined } : floor;
-      return edit(told, event.call, (call) => {
-        const offeredTo = call.offeredTo.filter((agent) => agent !== event.agent);
-        const waits = call.phase === "offered" && offeredTo.length === 0;
-        return { ...call, offeredTo, phase: waits ? "queued" : call.phase };
-      });
-    }
-    case "dialing":
-      return withCall(floor, { ...ofPop(event.call, at), phase: "dialing", agent: event.agent });
-    case "established": {
-      const pop = ofPop(event.call, at, floor.calls[event.call.id]);
-      const phase = pop.phase === "conference" ? pop.phase : "bridged";
-      const told = withCall(floor, {
-        ...pop, phase, agent: event.agent, offeredTo: [], since: at, recording: event.recording != null || pop.recording,
-      });
-      return event.agent === floor.me ? { ...told, offer: undefined, last: undefined } : told;
-    }
-    case "held":
-      return edit(floor, event.call, (call) => ({ ...call, held: true }));
-    case "retrieved":
-      return edit(floor, event.call, (call) => ({ ...call, held: false }));
-    case "consulting": {
-      const consultation = { to: event.to, answered: false, aside: true };
-      return edit(floor, event.call, (call) => ({ ...call, phase: "consulting", consultation }));
-    }
-    case "consultation-answered":
-      return editConsultation(floor, event.call, { answered: true });
-    case "alternated":
-      return editConsultation(floor, event.call, { aside: event.aside });
-    case "consultation-ended":
-      return edit(floor, event.call, (call) => ({
-        ...call, consultation: undefined, phase: call.parties > 2 ? "conference" : "bridged",
-      }));
-    case "conferenced":
-      return edit(floor, event.call, (call) => {
-        // One who left leaves a consultation as it is; one who joined was asked before.
-        const consultation = event.parties < call.parties ? call.consultation : undefined;
-        const others = event.agent === floor.me ? (event.others ?? []).map(nameOf) : call.others;
-        const phase = consultation ? "consulting" : event.parties > 2 ? "conference" : "bridged";
-        return { ...call, parties: event.parties, others, consultation, phase };
-      });
-    case "cleared": {
-      const call = floor.calls[event.call];
-      const listened = call?.supervisedBy?.agent === event.agent;
-      if (listened) floor = withCall(floor, { ...call, supervisedBy: undefined });
-      if (event.agent !== floor.me || !call) return floor;
-      // Who sees only the own work is not told when the call ends for the others.
-      const seesAll = Object.keys(floor.agents).length > 1;
-      // Who only listened has nothing to say about it.
-      const last = listened ? floor.last : { call };
-      return { ...floor, last, calls: seesAll ? floor.calls : without(floor.calls, event.call) };
-    }
-    case "disposed": {
-      const { last } = floor;
-      const isIt = event.agent === floor.me && last?.call.id === event.call;
-      return isIt ? { ...floor, last: { ...last, disposition: event.disposition } } : floor;
-    }
     case "signed-in":
       return editAgent(floor, event.agent, { signed_in: true });
     case "session-ended":
       return editAgent(floor, event.agent, { signed_in: false });
-    case "call-began":
-      return withCall(floor, ofPop(event.call, at));
-    case "call-queued": {
-      const queueName = floor.queues[event.queue]?.name;
-      return edit(floor, event.call, (call) => ({
-        ...call, phase: "queued", queue: event.queue, queueName, since: call.phase === "queued" ? call.since : at,
-      }));
-    }
-    case "call-ended":
-      return { ...floor, calls: without(floor.calls, event.call) };
+    case "forwarding-changed":
+      return editAgent(floor, event.agent, { forwards_to: event.to ?? null });
     case "queue-changed": {
       const known = floor.queues[event.queue];
       if (!known) return floor;
@@ -264,17 +235,6 @@ function happened(floor: Floor, event: EventView, at: number): Floor {
     }
     case "node-changed":
       return { ...floor, nodes: { ...floor.nodes, [event.node]: event.up } };
-    case "supervising": {
-      const supervisedBy = { agent: event.agent, of: event.of, mode: event.mode };
-      const told = floor.calls[event.call.id] ? floor : withCall(floor, { ...ofPop(event.call, at), phase: "bridged", agent: event.of });
-      return edit(told, event.call.id, (call) => ({ ...call, supervisedBy }));
-    }
-    case "muted":
-      return event.agent === floor.me ? edit(floor, event.call, (call) => ({ ...call, muted: event.muted })) : floor;
-    case "recording-paused":
-      return edit(floor, event.call, (call) => ({ ...call, recordingPaused: event.paused }));
-    case "parked":
-      return edit(floor, event.call, (call) => ({ ...call, phase: "parked" }));
     case "message-left":
     case "message-handled": {
       const known = floor.queues[event.queue];
@@ -283,69 +243,23 @@ function happened(floor: Floor, event: EventView, at: number): Floor {
     }
     case "mailbox-changed":
       return event.queue && !floor.queues[event.queue] ? floor : { ...floor, mailboxChanges: (floor.mailboxChanges ?? 0) + 1 };
-    case "prioritised":
-      return edit(floor, event.call, (call) => ({ ...call, priority: event.priority }));
-    case "to-be-called-back":
-      return edit(floor, event.call, (call) => ({ ...call, callBack: event.number }));
-    case "delivered":
-    case "transferred":
-    case "call-taken-over":
-    case "reconfigured":
-    case "state-forced":
-    case "asked":
-    case "released":
+    // Also an event that only a newer node knows.
+    default:
       return floor;
   }
 }
 
-function nameOf(talker: TalkerView): Call["others"][number] {
-  return { leg: talker.leg, name: talker.agent ?? talker.number };
-}
-
-function ofView(view: CallView, agents: Record<string, Agent>, me: string): Call {
-  const others = view.legs.filter((leg) => view.parties?.includes(leg.number) && leg.agent !== me);
-  const agent = view.agent ?? undefined;
-  const consultation = view.consultation && {
-    to: "", answered: view.consultation.answered, aside: view.consultation.aside,
-  };
+function ofView(view: DeskCall): Call {
+  const { id, direction, caller, called, arrived, since, phase, priority, variables, recording } = view;
   return {
-    id: view.id,
-    direction: view.direction,
-    caller: view.caller,
-    called: view.called,
+    id, direction, caller, called, arrived, since, phase, priority, variables, recording,
     queue: view.queue ?? undefined,
-    arrived: view.arrived,
-    since: agent !== undefined && agents[agent]?.state === "talking" ? agents[agent].since : (view.answered ?? view.arrived),
-    phase: view.phase,
-    agent,
-    offeredTo: view.offered_to ?? [],
-    priority: view.priority,
-    variables: view.screen_variables ?? {},
-    held: agent !== undefined && agents[agent]?.state === "held",
-    muted: view.legs.some((leg) => leg.agent === me && leg.muted === true),
-    recording: view.recording != null,
-    recordingPaused: view.recording_paused ?? false,
-    consultation: consultation ?? undefined,
-    parties: view.parties?.length ?? 0,
-    others: others.map((leg) => ({
-      leg: leg.number,
-      name: leg.agent ?? (leg.role === "caller" ? view.caller.number : leg.target),
-    })),
-    callBack: view.call_back?.number,
-    supervisedBy: view.supervision ? { agent: view.supervision.by, of: view.supervision.of, mode: view.supervision.mode } : undefined,
-  };
-}
-
-function ofPop(pop: ScreenPop, at: number, before?: Call): Call {
-  const { id, direction, caller, called, arrived, priority, variables } = pop;
-  return {
-    phase: "ivr", since: at, offeredTo: [], held: false, muted: false, recording: false, recordingPaused: false, parties: 2,
-    others: [],
-    ...before,
-    id, direction, caller, called, arrived, priority, variables,
-    queue: pop.queue ?? undefined,
-    queueName: pop.queue_name ?? undefined,
-    callBack: pop.call_back ?? undefined,
+    queueName: view.queue_name ?? undefined,
+    agent: view.agent ?? undefined,
+    offeredTo: view.offered_to,
+    callBack: view.call_back ?? undefined,
+    calledCustomer: view.called_customer ?? undefined,
+    own: view.own ?? undefined,
   };
 }
 
@@ -373,19 +287,4 @@ function withStaff(floor: Floor, agent: Agent, state: Agent["state"]): Floor {
 function editAgent(floor: Floor, id: string, change: Partial<Agent>): Floor {
   const known = floor.agents[id];
   return known ? withAgent(floor, { ...known, ...change }) : floor;
-}
-
-function withCall(floor: Floor, call: Call): Floor {
-  return { ...floor, calls: { ...floor.calls, [call.id]: call } };
-}
-
-function edit(floor: Floor, id: string, change: (call: Call) => Call): Floor {
-  const known = floor.calls[id];
-  return known ? withCall(floor, change(known)) : floor;
-}
-
-function editConsultation(floor: Floor, id: string, change: { answered?: boolean; aside?: boolean }): Floor {
-  return edit(floor, id, (call) =>
-    call.consultation ? { ...call, consultation: { ...call.consultation, ...change } } : call,
-  );
 }

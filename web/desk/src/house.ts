@@ -1,4 +1,4 @@
-// What the desk knows of colleagues and internal numbers. It never holds all of them.
+// What the desk knows of colleagues, internal numbers and the names of other things. It never holds all of them.
 //
 // The node pushes what is always shown. Names are looked up by id when a page first needs them, and again when the node says
 // that some have changed. Refuses to know people outside, whom the customers' page finds.
@@ -6,8 +6,10 @@
 import type { Colleague, Http, QueueLoad, TeamFrame } from "tandem-client";
 
 import { Refused, type Api } from "./api";
-import type { Page } from "./records";
+import { idsIn, pageLanguage, setNames, type Explained } from "./errors";
+import type { Floor } from "./floor";
 import { Shown } from "./shown";
+import { say, type Language } from "./text";
 
 export type { Colleague };
 export type HouseNumber = Http.NumberView;
@@ -19,13 +21,40 @@ export interface Team {
   withoutPhone: string[];
 }
 
+/** A section of the configuration, a `person`, or a `number`, which is whatever can be dialled. */
+export type Kind = "person" | "queue" | "team" | "number" | "flow" | "channel" | "unit" | "order_type" | (string & {});
+
+export interface Named {
+  id?: string;
+  name?: string | null | undefined;
+  name_zh?: string | null | undefined;
+}
+
+export interface Names {
+  /** Also of what was removed. It is "…" while it loads, and empty without an id. A telephone number stays as it is. */
+  (kind: Kind, id: string | null | undefined): string;
+  /** The label of a call's result. One that an agent typed freely stays as it is. */
+  result: (code: string | null | undefined, queue?: string | null) => string;
+  /** The name of a thing in hand. */
+  of: (thing: Named) => string;
+  /** Waits for these names. A file or a notice needs that, because it is not drawn again when they arrive. */
+  load: (ids: (string | null | undefined)[]) => Promise<void>;
+}
+
+/** Everything that one id stands for. */
+interface Meanings {
+  kinds: Record<string, Named | undefined>;
+  /** By queue. */
+  results: Record<string, string>;
+}
+
+type LiveNames = Pick<Floor, "agents" | "queues">;
+
 /** The names that were looked up. It is replaced whenever more are known. */
 export interface House {
-  people: Map<string, string>;
-  queues: Map<string, string>;
-  numbers: Map<string, string>;
-  /** Looks an id up, unless that was done. */
-  want: (id: string) => void;
+  /** Looks an id up, unless that was done. There is nothing until the node has answered. */
+  find: (id: string) => Meanings | undefined;
+  load: Names["load"];
 }
 
 /** Some people and numbers, as a search found them. */
@@ -34,7 +63,8 @@ export interface Found {
   numbers: HouseNumber[];
 }
 
-const KINDS = ["people", "queues", "numbers"] as const;
+const LOADING = "…";
+const NOTHING: Meanings = { kinds: {}, results: {} };
 
 /** They keep an address short enough for any proxy. */
 const IDS_AT_ONCE = 50;
@@ -45,16 +75,19 @@ const IDS_MAX = 20_000;
 
 const RETRY_MS = 5_000;
 
+/** An error waits no longer for its names. */
+const EXPLAINS_WITHIN_MS = 1_000;
+
 export class Directory {
   readonly team = new Shown<Team>({ colleagues: [], queues: {}, withoutPhone: [] });
-  readonly house = new Shown<House>({ people: new Map(), queues: new Map(), numbers: new Map(), want: (id) => this.want(id) });
-  /** Counts the changes of names, including people who came or left. */
-  readonly renamings = new Shown(0);
+  readonly house = new Shown<House>({ find: (id) => this.find(id), load: (ids) => this.load(ids) });
   private digest: string | undefined;
+  readonly known = new Map<string, Meanings>();
   private readonly asked = new Set<string>();
   private waiting: string[] = [];
+  private lookingUp = Promise.resolve();
 
-  constructor(private readonly api: Pick<Api, "ask">, private readonly mayAsk: boolean) {}
+  constructor(private readonly api: Pick<Api, "call">) {}
 
   hear({ colleagues, queues, without_phone, names }: TeamFrame): void {
     const before = this.team.get();
@@ -64,16 +97,13 @@ export class Directory {
       withoutPhone: without_phone ?? before.withoutPhone,
     });
     if (!names) return;
-    if (this.digest !== undefined && names !== this.digest) {
-      this.askAgain();
-      this.renamings.set(this.renamings.get() + 1);
-    }
+    if (this.digest !== undefined && names !== this.digest) this.askAgain();
     this.digest = names;
   }
 
   /** Whether no phone of this person could ring right now. If no node answers, what was pushed last counts. */
   lacksPhone(agent: string): Promise<boolean> {
-    return this.api.ask<Page<Colleague>>(`/api/v1/team?agent=${encodeURIComponent(agent)}`).then(
+    return this.api.call("GET /team", { query: { agent } }).then(
       ({ items }) => items.some((one) => one.agent === agent && one.no_phone),
       () => this.team.get().withoutPhone.includes(agent),
     );
@@ -81,66 +111,99 @@ export class Directory {
 
   /** For a text that is not drawn again when the name arrives. */
   async nameOf(id: string): Promise<string> {
-    if (this.mayAsk) await this.lookUp([id]);
-    return nameIn(this.house.get(), id);
+    await this.load([id]);
+    return namesOf(this.house.get(), pageLanguage())("person", id);
+  }
+
+  /** Has an error say the names of the people and things whose ids it carries. */
+  async explain({ reason }: Explained): Promise<void> {
+    const ids = idsIn(reason);
+    if (!reason || ids.length === 0) return;
+    await Promise.race([this.load(ids.map(({ id }) => id)), new Promise((then) => setTimeout(then, EXPLAINS_WITHIN_MS))]);
+    setNames(reason, (kind, id) => this.known.get(id)?.kinds[kind]);
   }
 
   /** What is to be dialled for a text. A telephone number waits for no request: it may be an emergency. */
   async resolve(typed: string, shown: Found): Promise<string> {
     if (isTelephoneNumber(typed)) return meant(shown, typed);
-    const search = <T>(path: string) => this.api.ask<Page<T>>(`/api/v1/${path}?limit=20&q=${encodeURIComponent(typed.trim())}`);
-    const found = await Promise.all([search<Colleague>("team"), search<HouseNumber>("numbers")]).then(([team, numbers]) => ({ team: team.items, numbers: numbers.items }), () => shown);
+    const input = { query: { limit: 20, q: typed.trim() } };
+    const found = await Promise.all([this.api.call("GET /team", input), this.api.call("GET /numbers", input)]).then(([team, numbers]) => ({ team: team.items, numbers: numbers.items }), () => shown);
     return meant(found, typed);
   }
 
   /** Pages call it while they are drawn, so it changes nothing that they show at once. */
-  private want(id: string): void {
-    if (!this.mayAsk || !id || id.length > ID_LENGTH_MAX || id.includes(",") || this.asked.has(id)) return;
-    if (this.asked.size >= IDS_MAX) this.asked.clear();
-    this.asked.add(id);
-    if (this.waiting.push(id) === 1) queueMicrotask(() => void this.lookUpWaiting());
+  private find(id: string): Meanings | undefined {
+    if (!id || id.length > ID_LENGTH_MAX || id.includes(",")) return NOTHING;
+    if (!this.asked.has(id)) {
+      if (this.asked.size >= IDS_MAX) [this.asked, this.known].forEach((ids) => ids.clear());
+      this.asked.add(id);
+      if (this.waiting.push(id) === 1) this.lookingUp = this.lookingUp.then(() => this.lookUpWaiting());
+    }
+    return this.known.get(id);
+  }
+
+  private load(ids: (string | null | undefined)[]): Promise<void> {
+    for (const id of ids) this.find(id ?? "");
+    return this.lookingUp;
   }
 
   private async lookUpWaiting(): Promise<void> {
-    const ids = this.waiting;
+    const waiting = this.waiting;
     this.waiting = [];
-    while (ids.length > 0) if (!(await this.lookUp(ids.splice(0, IDS_AT_ONCE)))) return;
-  }
-
-  private async lookUp(ids: string[]): Promise<boolean> {
     try {
-      const answer = await this.api.ask<Http.NamesById>(`/api/v1/names?ids=${ids.map(encodeURIComponent).join()}`);
-      const house = this.house.get();
-      for (const kind of KINDS) {
-        for (const id of ids) house[kind].delete(id);
-        for (const [id, name] of Object.entries(answer[kind])) house[kind].set(id, name);
+      while (waiting.length > 0) {
+        const ids = waiting.splice(0, IDS_AT_ONCE);
+        const answer = await this.api.call("GET /names", { query: { ids: ids.join() } });
+        for (const id of ids) this.known.set(id, meaningsOf(id, answer));
       }
-      this.house.set({ ...house });
-      return true;
     } catch (error) {
-      // Ids stand in for the names meanwhile. A node that lacks the route is asked no more, but the next connection tries again.
+      // A node that refuses is asked no more, but the next connection tries again.
       if (error instanceof Refused && error.body.code === "unavailable") setTimeout(() => this.askAgain(), RETRY_MS);
       else this.digest = "";
-      return false;
     }
+    this.house.set({ ...this.house.get() });
   }
 
   /** The known names stay until the answers come. Only those that a page still shows are asked for. */
-  private askAgain(): void {
+  askAgain(): void {
     this.asked.clear();
     this.house.set({ ...this.house.get() });
   }
 }
 
-/** What people call somebody whom the protocol calls by an id or a number. Until that is known, it is the id. */
-export function nameIn(house: House, id: string): string {
-  house.want(id);
-  return house.people.get(id) ?? house.numbers.get(id) ?? id;
+const own = <T>(all: Record<string, T>, id: string): T | undefined => (Object.hasOwn(all, id) ? all[id] : undefined);
+
+/** During an upgrade, an older node answers without objects and results. A number is called after what it leads to. */
+function meaningsOf(id: string, { people, queues, numbers, objects = {}, results = {} }: Http.NamesById): Meanings {
+  const plain = Object.entries({ agent: people, queue: queues, number: numbers }).map(([kind, names]) => [kind, own(names, id) && { name: names[id] }]);
+  const kinds = Object.fromEntries([...Object.entries(objects).map(([kind, names]) => [kind, own(names, id)]), ...plain].filter(([, named]) => named));
+  return { kinds: { ...kinds, person: kinds.agent }, results: own(results, id) ?? {} };
 }
 
-export function queueIn(house: House, id: string): string | undefined {
-  house.want(id);
-  return house.queues.get(id);
+/** `floor` has some names before they are looked up. */
+export function namesOf(house: House, language: Language, floor?: () => LiveNames): Names {
+  const of = ({ id, name, name_zh }: Named) => (language === "zh" && name_zh) || name || id || "";
+  function name(kind: Kind, id: string | null | undefined): string {
+    if (!id) return "";
+    const found = house.find(id);
+    const { agents = {}, queues = {} } = floor?.() ?? {};
+    const isParty = kind === "person" || kind === "number";
+    const named = isParty
+      ? (found?.kinds[kind] ?? found?.kinds["person"] ?? found?.kinds["number"] ?? own(agents, id))
+      : (found?.kinds[kind] ?? (kind === "queue" ? own(queues, id) : undefined));
+    if (named) return of(named);
+    // Telephone numbers, addresses and the names of programs are no ids of the configuration.
+    if (isParty && (isTelephoneNumber(id) || /[@: ]/.test(id))) return id;
+    if (kind === "order_type" && id === "sales_order") return say(language, "nameSalesOrder");
+    return !found ? LOADING : kind === "number" ? id : say(language, "nameUnknown");
+  }
+  function result(code: string | null | undefined, queue?: string | null): string {
+    if (!code) return "";
+    const labels = house.find(code)?.results;
+    const live = own(own(floor?.().queues ?? {}, queue ?? "")?.dispositions ?? {}, code);
+    return live || (labels ? own(labels, queue ?? "") || Object.values(labels)[0] || code : LOADING);
+  }
+  return Object.assign(name, { of, result, load: house.load });
 }
 
 export const isTelephoneNumber = (text: string) => /^[\d\s+*#()./-]*$/.test(text);

@@ -7,7 +7,7 @@ import type { Agent, Caller } from "tandem-client";
 import { formatDate } from "./dates";
 import { useDesk, useNow, useText, type Text } from "./context";
 import { colour, type Colour } from "./frame/theme";
-import { apart, clock, keyOf, type Key } from "./text";
+import { apart, clock, type Key } from "./text";
 
 /** What a state, a direction or an outcome is worth saying: its colour says the same as its word. */
 export function Mark({ tone = "away", children }: { tone?: Colour; children: ReactNode }) {
@@ -67,13 +67,6 @@ export function useReason(agent: Agent | undefined): string | undefined {
   const { t } = useText();
   // Not followed: hundreds of people stand on a floor on which something happens all the time.
   return reasonOf(agent, useDesk().floor.get().reasons, t);
-}
-
-export function StateTag({ agent }: { agent: Agent }) {
-  const { t } = useText();
-  const why = useReason(agent);
-  const reason = why ? `${t("colon")}${apart(why)}` : "";
-  return <Mark tone={STATES[agent.state]}>{t(keyOf("s", agent.state)) + reason}</Mark>;
 }
 
 /** How long since then. */

@@ -24,7 +24,7 @@ import { inbox } from "./inbox/text";
 import { fraud } from "./fraud/text";
 import { jobs } from "./jobs/text";
 import { knowledge } from "./knowledge/text";
-import { learning } from "./learning/text";
+import type { learning } from "./learning/text";
 import { lines } from "./lines/text";
 import { me } from "./me/text";
 import { messages } from "./messages/text";
@@ -32,7 +32,7 @@ import { orders } from "./orders/text";
 import { quality } from "./quality/text";
 import { reportBuilder } from "./reports/builder/text";
 import { reports } from "./reports/text";
-import { sales } from "./sales/text";
+import type { sales } from "./sales/text";
 import { search } from "./search/text";
 import { signIn } from "./sign-in/text";
 import { supervisor } from "./supervisor/text";
@@ -44,7 +44,6 @@ const FIRST_TEXTS = {
   ...planner,
   ...quality, ...reportBuilder, ...workforce,
   ...inboxSettings,
-  ...sales,
   ...signIn,
   ...imports, ...fraud, ...jobs, ...search,
   ...diagnostics,
@@ -54,11 +53,11 @@ const FIRST_TEXTS = {
   ...campaignAgent,
   ...campaignFloor,
   ...campaignResults,
-  ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...inbox, ...knowledge, ...learning, ...lines, ...me, ...messages, ...orders, ...reports, ...supervisor,
+  ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...inbox, ...knowledge, ...lines, ...me, ...messages, ...orders, ...reports, ...supervisor,
 };
 
-/** The Admin area and the campaign planner add their own when they load, so that agents never download them. */
-export const texts = FIRST_TEXTS as typeof FIRST_TEXTS & typeof ADMIN_TEXTS & typeof CAMPAIGN_TEXTS;
+/** The Admin area, the campaign planner, learning and sales add their own when they load, so that the first page stays small. */
+export const texts = FIRST_TEXTS as typeof FIRST_TEXTS & typeof ADMIN_TEXTS & typeof CAMPAIGN_TEXTS & typeof learning & typeof sales;
 
 export type Key = keyof typeof texts;
 export type Language = "en" | "zh";

@@ -2,7 +2,8 @@
 
 import { expect, test } from "vitest";
 
-import { creating, editing, Gone, removing, Taken, withMembers } from "../src/admin/changes";
+import { creating, editing, Gone, removing, restoring, Taken, undoingFlow, withMembers } from "../src/admin/changes";
+import { changeLine } from "../src/admin/describe";
 import { findSettings } from "../src/admin/find";
 import { firstRun } from "../src/admin/first-run";
 import { Catalog } from "../src/admin/objects";
@@ -10,7 +11,7 @@ import { flowOf, formOf } from "../src/admin/simple-flows";
 import { summary } from "../src/admin/summary";
 import "../src/admin/texts";
 import type { Entry } from "../src/admin/types";
-import { withoutSecrets } from "../src/admin/unsaved";
+import { withoutSecrets } from "../src/drafts";
 import { contrast, readableOn } from "../src/frame/accent";
 
 const object = (id: string, value: Entry, archived = false) => ({ id, version: 7, archived, secrets: [], value });
@@ -42,6 +43,55 @@ test("a queue's agents are saved in the people, who keep their other queues", ()
     ["ana", { queues: ["help"] }],
     ["bo", { queues: ["sales"] }],
   ]);
+});
+
+test("two administrators' holidays and hours are merged day by day", () => {
+  const opened = { name: "office", hours: { "mon-fri": ["09:00-17:00"] }, closed: ["2027-10-01..2027-10-03"] };
+  const theirs = {
+    name: "office",
+    hours: { mon: ["10:00-17:00"], "tue-fri": ["09:00-17:00"] },
+    closed: ["2027-10-01..2027-10-02", "2027-12-25"],
+  };
+  const mine = {
+    name: "office",
+    hours: { "mon-thu": ["09:00-17:00"], fri: ["09:00-12:00"] },
+    closed: ["2027-05-01", "2027-09-30..2027-10-03"],
+  };
+  const plan = editing(new Catalog({ calendar: [object("office", theirs)] }), "calendar", "office", opened, mine);
+  expect(plan.changes[0]?.value).toEqual({
+    hours: { mon: ["10:00-17:00"], "tue-thu": ["09:00-17:00"], fri: ["09:00-12:00"] },
+    closed: ["2027-05-01", "2027-09-30..2027-10-02", "2027-12-25"],
+  });
+  expect(plan.overwrites?.keys).toEqual([]);
+});
+
+test("undoing one save of a flow keeps the later ones", () => {
+  const version = (a: string, b: string) => ({
+    ...object("main", { text: a + b }),
+    flow: { steps: { a: { prompts: a }, b: { prompts: b } } },
+  });
+  const plan = undoingFlow(new Catalog({ flow: [version("2", "2")] }), version("2", "1"), version("1", "1"));
+  expect(plan.changes[0]?.value).toEqual({ flow: version("1", "2").flow });
+});
+
+test("a restored queue gets its agents back, except those who have left", () => {
+  const left = ["ana", "bo", "gone"].map((id) => ({ kind: "agent", id, key: "queues" }));
+  expect(restoring(catalog, "queue", "old", {}, left).changes.map(({ id, value }) => [id, value])).toEqual([
+    ["old", {}],
+    ["ana", { queues: ["sales", "help", "old"] }],
+    ["bo", { queues: ["old"] }],
+  ]);
+});
+
+test("ids and result codes are shown as names, also of removed things", () => {
+  const named = new Catalog({
+    queue: [object("queue-nzzcgf", { name: "售后" }, true), object("q", { dispositions: { "other-1": "成交" } })],
+  });
+  const rule = { queue: "queue-nzzcgf", disposition: "other-1" };
+  expect(changeLine("en", named, "retention", "entries", {}, { entries: [rule] })).toMatch(
+    /^— → Queue: 售后; [\w ]+: 成交; Retention period: Keep for ever$/,
+  );
+  expect(named.anyTitle("queue:queue-nzzcgf")).toBe("售后");
 });
 
 test("a removed number can be used again without its old route, and a live one is never overwritten", () => {

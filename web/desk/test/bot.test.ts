@@ -89,10 +89,10 @@ test("new names are valid and free", () => {
     "given_order_number",
     "given_2nd_card",
   ]);
-  expect(["Lost", "24h help", "挂失"].map((title) => newTaskId(LOST, title, "task-x"))).toEqual([
+  expect(["Lost", "24h help", "挂失"].map((title) => newTaskId(LOST, title))).toEqual([
     "lost_2",
     "h_help",
-    "task_x",
+    expect.stringMatching(/^task_[a-z0-9]{6}$/),
   ]);
 });
 

@@ -2,7 +2,8 @@
 
 import { expect, test } from "vitest";
 
-import { changedFields, emptiedNumber, freeName, refusedPath, withValue } from "../src/campaigns/planner/fields";
+import { emptiedNumber, forForm, forNode, freeName, refusedPath, withValue } from "../src/campaigns/planner/fields";
+import { merge } from "../src/merge";
 
 const SETTINGS = {
   name: "Survey",
@@ -39,11 +40,30 @@ test("an emptied number is found, also in a row", () => {
     expect(emptiedNumber(withValue(SETTINGS, path, null))).toBe(path);
 });
 
-test("a change leaves the original alone, and is named by its field", () => {
+test("a change leaves the original alone", () => {
   const changed = withValue(withValue(SETTINGS, "rules.hours.mon", undefined), "questions.1.text", "How old?");
   expect(changed.rules).toStrictEqual({ attempts_max: 6, hours: {} });
   expect(SETTINGS.rules.hours.mon).toBe("09:00-20:00");
-  expect(changedFields(SETTINGS, changed)).toEqual(["rules.hours", "questions"]);
+});
+
+test("two planners' changes to different questions are merged, also a new name and two new rows of one name", () => {
+  const saved = (...questions: object[]) => forForm({ questions, form: [], results: [] });
+  const base = saved({ name: "q1", text: "Fixed?" });
+  const mine = withValue(base, "questions", [
+    { id: "q1", name: "fixed", text: "Fixed?" },
+    { id: "new", name: "q2", text: "Mine?" },
+  ]);
+  const { value, conflicts } = merge(
+    base,
+    mine,
+    saved({ name: "q1", text: "Works?" }, { name: "q2", text: "Theirs?" }),
+  );
+  expect(conflicts).toEqual([]);
+  expect(forNode(value).questions).toStrictEqual([
+    { name: "fixed", text: "Works?" },
+    { name: "q2", text: "Theirs?" },
+    { name: "q2", text: "Mine?" },
+  ]);
 });
 
 test("a new row gets a name that no other has", () => {

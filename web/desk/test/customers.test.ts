@@ -3,8 +3,9 @@
 import { expect, test } from "vitest";
 
 import { conditionOf } from "../src/calls/filters";
-import { bodyOf, type Contact, problemsOf, rebased, valuesOf } from "../src/customers/draft";
-import { groupsOf } from "../src/search/results";
+import { bodyOf, type Contact, problemsOf, valuesOf } from "../src/customers/draft";
+import { merge } from "../src/merge";
+import { groupsOf, shownOf } from "../src/search/results";
 
 const phone = (address: string): Contact => ({ channel: "phone", address });
 
@@ -28,8 +29,8 @@ test("two edits of a customer are combined, with what each added and removed", (
   const base = valuesOf({ name: "Ana", contacts: ["11", "22", "33"].map(phone) });
   const mine = { ...base, note: "mine", contacts: ["22", "33", "44"].map(phone) };
   const theirs = { ...base, class: "gold", contacts: ["11", "22", "55"].map(phone) };
-  const contacts = ["22", "44", "55"].map(phone);
-  expect(rebased(base, mine, theirs)).toEqual({ ...base, note: "mine", class: "gold", contacts });
+  const contacts = ["22", "55", "44"].map(phone);
+  expect(merge(base, mine, theirs).value).toEqual({ ...base, note: "mine", class: "gold", contacts });
 });
 
 test("customers come first, unless the number of an order was typed", () => {
@@ -40,6 +41,18 @@ test("customers come first, unless the number of an order was typed", () => {
   const order = (text: string): string[] => groupsOf(found, text).map(({ kind, isCut }) => `${kind} ${isCut}`);
   expect(order("smith")).toEqual(["customer false", "order true"]);
   expect(order("1001 ")).toEqual(["order true", "customer false"]);
+});
+
+test("ten orders do not hide an article, and one kind can be listed alone", () => {
+  const hit = (kind: string, id: number) => ({ kind, id: `${id}`, title: "", detail: "" });
+  const found = [
+    { feature: "work-orders", has_more: false, hits: Array.from({ length: 10 }, (_, id) => hit("order", id)) },
+    { feature: "knowledge", has_more: false, hits: [hit("article", 1)] },
+  ];
+  const shown = (only?: string): string[] =>
+    shownOf(groupsOf(found, "fare"), only).map(({ kind, hits, isCut }) => `${kind} ${hits.length} ${isCut}`);
+  expect(shown()).toEqual(["article 1 false", "order 3 true"]);
+  expect(shown("order")).toEqual(["order 10 false"]);
 });
 
 test("the address of the Calls page becomes a condition, without values that mean nothing", () => {

@@ -12,10 +12,10 @@ test.each([
   ["has no country code", refusal("bad-request"), true, []],
   ["cannot be looked up", refusal("unavailable"), true, [["leadUnchecked"]]],
   ["is looked up too slowly", () => new Promise(() => undefined), true, [["leadUnchecked"]]],
-])("dialling a number that %s", async (_, ask, dials, warnings) => {
+])("dialling a number that %s", async (_, call, dials, warnings) => {
   const warning = vi.fn();
   const dialogs = { message: { warning }, modal: { confirm: () => Promise.resolve(false) } };
-  const api = { ask } as unknown as Api;
+  const api = { call } as unknown as Api;
   expect(await mayDial(api, dialogs as never, (key) => key, "+12125550141")).toBe(dials);
   expect(warning.mock.calls).toEqual(warnings);
 });

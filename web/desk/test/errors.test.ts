@@ -49,7 +49,10 @@ test("errors of requests and of commands follow the page's language", () => {
   const body = { code: "not-found", message: "", reason: reason("park-slot-empty", { slot: "7" }) } as const;
   expect(wrong(new Refused(body))).toBe("nothing is parked in slot 7");
   vi.stubGlobal("document", { documentElement: { lang: "zh-CN" } });
-  expect([new Refused(body), new NotDone(body)].map(wrong)).toEqual(["驻留位 7 没有通话", "驻留位 7 没有通话"]);
+  expect([new Refused(body), new NotDone(body)].map((error) => wrong(error))).toEqual([
+    "驻留位 7 没有通话",
+    "驻留位 7 没有通话",
+  ]);
 });
 
 test("a channel's fault finds its field by its parameters", () => {

@@ -5,6 +5,8 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
 import "../src/campaigns/texts";
+import "../src/learning/text";
+import "../src/sales/text";
 import { COUNTS, FATES, LISTS } from "../src/inbox/words";
 import { TRAYS, VERBS } from "../src/orders/words";
 import { texts } from "../src/text";

@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import type { Agent, Http, QueueView } from "tandem-client";
 
 import { emptyFloor, type Call } from "../src/floor";
-import type { QueueReport } from "../src/records";
 import { backlogsOf, countText, percent, serviceLevelIn, waitingIn, type Sources } from "../src/supervisor/backlog";
 import { firsts, ordered, troubles, waiting } from "../src/supervisor/view";
 
@@ -57,7 +56,7 @@ test("a count whose source has failed is never a plain zero", () => {
 });
 
 test("the service level counts late conversations, and is a dash without data", () => {
-  const today = [{ queue: "sales", offered: 3, going_on: 0, answered_in_time: 3, abandoned_short: 0 } as QueueReport];
+  const today = [{ queue: "sales", offered: 3, going_on: 0, answered_in_time: 3, abandoned_short: 0 } as Http.QueueReport];
   const conversations: Http.LiveConversations = { service: [{ queue: "support", kind: "chat", in_time: 10, late: 37 }], held: [] };
   const levels = ([undefined, "call", "chat", "mail"] as const).map((medium) => percent(serviceLevelIn({ today, conversations }, { medium })));
   expect(levels).toEqual(["26\u202f%", "100\u202f%", "21\u202f%", "–"]);

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { bulkVerbs } from "../src/orders/bulk-rules";
 import { conversationFiles } from "../src/orders/conversation-files";
 import { pageQuery, savedFilters, viewOf } from "../src/orders/view";
+import { type Call, urlOf } from "../src/routes";
 
 test.each([
   [{}, "tray=inbox&sort=due&limit=51"],
@@ -14,17 +15,18 @@ test.each([
   [{ tray: "open", major: "false", sort: "unit" }, "tray=open&major=false&sort=unit&limit=51"],
   [{ tray: "none", sort: "none", page: "-1", rows: "7", created: "x" }, "tray=inbox&sort=due&limit=51"],
 ])("the address %o asks for %s", (filters, query) => {
-  expect(pageQuery(viewOf(filters))).toBe(query);
+  expect(urlOf("GET /orders", { query: pageQuery(viewOf(filters)) })).toBe(`/api/v1/orders?${query}`);
 });
 
 test("periods are whole local days, and include the last one", () => {
   const day = (date: number): number => new Date(2026, 11, date).getTime();
   const now = new Date(2026, 11, 26, 15);
-  expect(String(viewOf({ created: "7" }, now).narrowing)).toBe(`from=${day(20)}`);
-  expect(String(viewOf({ created: "dates", from: "2026-12-01", to: "2026-12-07" }, now).narrowing)).toBe(
-    `from=${day(1)}&to=${day(8)}`,
-  );
-  expect(String(viewOf({ created: "dates", to: "2026-12-07" }, now).narrowing)).toBe(`to=${day(8)}`);
+  expect(viewOf({ created: "7" }, now).narrowing).toEqual({ from: day(20) });
+  expect(viewOf({ created: "dates", from: "2026-12-01", to: "2026-12-07" }, now).narrowing).toEqual({
+    from: day(1),
+    to: day(8),
+  });
+  expect(viewOf({ created: "dates", to: "2026-12-07" }, now).narrowing).toEqual({ to: day(8) });
 });
 
 test("a saved view has the list and its filters, but no page", () => {
@@ -63,8 +65,8 @@ test("an order takes each file of a conversation once, also from earlier pages, 
   const earlier: Record<string, unknown> = {
     "/api/v1/conversations/7?before=3": page(false, said(1, "customer", "a"), said(2, "customer", "b")),
   };
-  const ask = async <T>(path: string): Promise<T> => earlier[path] as T;
-  const files = await conversationFiles({ ask }, page(true, said(3, "agent", "b"), said(4, "whisper", "c")));
+  const call: Call = async (route, input) => earlier[urlOf(route, input)] as never;
+  const files = await conversationFiles({ call }, page(true, said(3, "agent", "b"), said(4, "whisper", "c")));
   expect(files).toEqual([
     { hash: "a", name: "a.png" },
     { hash: "b", name: "b.png" },

@@ -2,8 +2,10 @@
 
 import { expect, test } from "vitest";
 
+import { idFrom } from "../src/admin/entries";
 import { merge, questionsOf, repeatedExtension, screen } from "../src/admin/people";
 
+const NIGHT = idFrom("夜班", [], "team");
 const entries = {
   agent: [{ id: "ana", name: "Ana", password_hash: "(unchanged)", custom_role: "qa", queues: ["sales"] }],
   queue: [{ id: "sales" }, { id: "support", name: "售后" }],
@@ -18,16 +20,16 @@ test("an empty cell changes nothing, names find their ids, and a team is made on
   ];
   expect(merge(entries, rows)).toEqual({
     edits: [
-      { key: "team", entry: 0, value: { id: "team", name: "夜班", lead: "ana" } },
+      { key: "team", entry: 0, value: { id: NIGHT, name: "夜班", lead: "ana" } },
       {
         key: "agent",
         entry: 0,
-        value: { ...entries.agent[0], custom_role: undefined, role: "supervisor", team: "team" },
+        value: { ...entries.agent[0], custom_role: undefined, role: "supervisor", team: NIGHT },
       },
       {
         key: "agent",
         entry: 1,
-        value: { id: "bo", custom_role: "qa", scope: "limited", queues: ["support"], team: "team" },
+        value: { id: "bo", custom_role: "qa", scope: "limited", queues: ["support"], team: NIGHT },
       },
     ],
     added: 1,

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 
-import type { QueueReport } from "../src/records";
+import type { Http } from "tandem-client";
 import { begins, earlier, MEASURES, periodOf, sum } from "../src/reports/figures";
 
 const at = (text: string) => new Date(text).getTime();
@@ -22,11 +22,11 @@ test("a period is what the calendar calls so, and is compared with as much of th
 });
 
 test("two hours together have the figures of the documentation's example", () => {
-  const hour: QueueReport = {
+  const hour: Http.QueueReport = {
     queue: "sales", offered: 3, answered: 2, abandoned: 1, flowed_out: 0, refused: 0, going_on: 0, answered_in_time: 2,
     abandoned_short: 1, asa_seconds: 15, aht_seconds: 165, longest_wait_ms: 20_000, known_callers: 2, first_contact_percent: 100, scores: 2, score_average: 6.5,
   };
-  const later: QueueReport = {
+  const later: Http.QueueReport = {
     ...hour, offered: 4, answered: 1, flowed_out: 1, refused: 1, going_on: 2, answered_in_time: 0, abandoned_short: 0, asa_seconds: 30, aht_seconds: 300,
     longest_wait_ms: 60_000, known_callers: 0, first_contact_percent: null, scores: 1, score_average: 10,
   };

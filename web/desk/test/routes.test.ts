@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 
-import { Refused } from "../src/api";
-import { callsOf, urlOf } from "../src/routes";
+import { urlOf } from "../src/routes";
+import { affects, dependsOn } from "../src/topics";
 
 test("parameters stay text in the address", () => {
   const input = { path: { kind: "number", id: "+1/#" }, query: { limit: 5, after: null } };
@@ -12,13 +12,12 @@ test("parameters stay text in the address", () => {
   );
 });
 
-test("a change keeps its idempotency key only until a node has answered", async () => {
-  const codes = ["unavailable", "unknown", "conflict", "conflict"] as const;
-  const keys: unknown[] = [];
-  const call = callsOf({
-    ask: (_url, request) =>
-      Promise.reject(new Refused({ code: codes[keys.push(request?.idempotencyKey) - 1]!, message: "" })),
-  });
-  for (const _code of codes) await expect(call("DELETE /webhooks/{id}", { path: { id: 1 } })).rejects.toThrow(Refused);
-  expect(keys.map((key) => key === keys[0])).toEqual([true, true, true, false]);
+test("a read depends on its own kind of data, on merges, and on everything if it is not listed", () => {
+  const topics = ["article", "campaign-leads", "customer-data", "orders"];
+  const of = (route: Parameters<typeof dependsOn>[0]) => topics.filter((topic) => dependsOn(route, topic));
+  expect(of("GET /articles/{article}")).toEqual(["article", "customer-data"]);
+  expect(of("GET /campaigns/{campaign}/leads")).toEqual(["campaign-leads", "customer-data"]);
+  expect(of("GET /search")).toEqual(topics);
+  expect(of("GET /customers/{id}/timeline")).toEqual(topics);
+  expect([affects("POST /orders", "GET /sales/orders"), affects("POST /orders", "GET /shifts")]).toEqual([true, false]);
 });

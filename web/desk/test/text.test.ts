@@ -7,6 +7,8 @@ import { expect, test } from "vitest";
 
 import { ADMIN_TEXTS } from "../src/admin/texts";
 import "../src/campaigns/texts";
+import "../src/learning/text";
+import "../src/sales/text";
 import { apart, clock, keyOf, say, texts } from "../src/text";
 
 const SOURCES = join(import.meta.dirname, "../src");

@@ -1,4 +1,4 @@
-// What every view of the desk must pass: its layout, no raw or early errors, no exceptions, and axe.
+// What every view of the desk must pass: its layout, its words, no raw or early errors, no exceptions, and axe.
 //
 //     const checks = new Checks(page);
 //     …open a page or a form…
@@ -8,9 +8,9 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
 import type axe from "axe-core";
-import type { Locator, Page, Request } from "playwright-core";
+import type { Locator, Page, Request, Response } from "playwright-core";
 
-import { type Finding, type Layout, SCRIPT, type Scope } from "./layout";
+import { type Finding, type Layout, type Scope, scriptFor, type Vocabulary } from "./layout";
 
 declare const window: Window & { layout: Layout; axe: typeof axe; passed?: Set<string> };
 
@@ -47,14 +47,23 @@ export async function loadAxe(page: Page): Promise<void> {
 export class Checks {
   private readonly requests = new Set<Request>();
   private readonly exceptions: Finding[] = [];
+  /** The API's latest answer at each path. */
+  private readonly answers = new Map<string, Response>();
 
-  constructor(private readonly page: Page) {
+  constructor(
+    private readonly page: Page,
+    private readonly vocabulary: Vocabulary = { ids: [], english: [], names: [] },
+  ) {
     const note = (detail: string) => this.exceptions.push({ kind: "exception", element: "page", detail });
     page.on("pageerror", (error) => note(error.message));
     page.on("console", (message) => /Content.Security.Policy/i.test(message.text()) && note(message.text()));
     page.on("request", (request) => {
       if (request.isNavigationRequest() && request.frame() === page.mainFrame()) this.requests.clear();
       if (["fetch", "script", "stylesheet"].includes(request.resourceType())) this.requests.add(request);
+    });
+    page.on("response", (response) => {
+      const { pathname } = new URL(response.url());
+      if (pathname.startsWith("/api/v1/")) this.answers.set(pathname, response);
     });
     page.on("requestfinished", (request) => this.requests.delete(request));
     page.on("requestfailed", (request) => this.requests.delete(request));
@@ -74,7 +83,8 @@ export class Checks {
 
   /** Everything but axe, at the present size. */
   async layout(scope: Scope = {}): Promise<string[]> {
-    const found = await this.lasting(() => this.page.evaluate((scope) => window.layout.measure(scope), scope));
+    const measure = () => this.page.evaluate((scope) => window.layout.measure(scope), scope);
+    const found = await this.lasting(async () => this.withoutData(await measure()));
     return [...found, ...this.exceptions.splice(0).map(line)];
   }
 
@@ -99,13 +109,24 @@ export class Checks {
 
   /** Waits until the page has its answers and nothing loads or moves. */
   async settled(): Promise<void> {
-    await this.page.evaluate(`if (!window.layout) ${SCRIPT}`);
+    if (await this.page.evaluate(() => !window.layout))
+      await this.page.evaluate(`${scriptFor(this.vocabulary)};undefined`);
     // An answer may lead to further requests, but a live page never stops asking.
     for (let round = 0; round < 5; round++) {
       await Promise.allSettled([...this.requests].map(async (request) => (await request.response())?.finished()));
       await this.page.evaluate(standStill, { loading: LOADING, timeoutMs: LOADING_TIMEOUT_MS });
       if (this.requests.size === 0) return;
     }
+  }
+
+  /** What somebody has typed, such as a result called "Callback", may read like one of the desk's English labels. */
+  private async withoutData(findings: Finding[]): Promise<Finding[]> {
+    const labelOf = ({ kind, detail }: Finding) => (kind === "English label" ? detail.replace(/^shows /, "") : "");
+    if (!findings.some(labelOf)) return findings;
+    const bodies = await Promise.all([...this.answers.values()].map((answer) => answer.text().catch(() => "")));
+    const data = bodies.join().replaceAll('\\"', '"');
+    const isData = (label: string) => data.includes(`"${label}"`) && !this.vocabulary.translated?.includes(label);
+    return findings.filter((finding) => !labelOf(finding) || !isData(labelOf(finding)));
   }
 
   /** Live data may change in the middle of a measurement, so a kind of finding counts only if it is found again. */

@@ -2,6 +2,7 @@
 
 import type { ChildProcess } from "node:child_process";
 import { randomUUID } from "node:crypto";
+import type { Http } from "tandem-client";
 
 import { expect } from "../harness";
 import { Caller, demonstration } from "../world";
@@ -47,7 +48,7 @@ due = 5
 checks = ["review"]
 field = [
   { id = "topic", name = "Topic", name_zh = "主题", holds = "choice", values = ["Delivery", "Billing"] },
-  { id = "day", name = "Day", name_zh = "日期", holds = "date" },
+  { id = "day", name = "Day of the event", name_zh = "发生日期", holds = "date" },
   { id = "plate", name = "Number plate", name_zh = "车牌号", holds = "plate" },
   { id = "amount", name = "Amount", name_zh = "金额", holds = "number" },
 ]
@@ -99,6 +100,9 @@ function client(server: string, authorization = ""): Ask {
 export interface Demo {
   process: ChildProcess;
   server: string;
+  /** The API, as an administrator who is none of the readers. */
+  ask: Ask;
+  configuration: Http.Edition;
   /** What stands for `:customer` and the like in the address of a view. A language may have its own. */
   ids: Record<string, string | number>;
 }
@@ -122,7 +126,7 @@ export async function startDemo(): Promise<Demo> {
       const setups = JSON.stringify([await ask("orders/setup"), await ask("conversations/setup")]);
       return setups.includes('"complaint"') && setups.includes('"tour"');
     });
-    return { process, server, ids: await addRecords(server, ask) };
+    return { process, server, ask, configuration: await ask("configuration"), ids: await addRecords(server, ask) };
   } catch (error) {
     process.kill("SIGINT");
     throw error;
@@ -149,6 +153,8 @@ async function addRecords(server: string, ask: Ask): Promise<Demo["ids"]> {
   const chat = await visitor<{ number: number }>("channels/tour/chat", "POST", { id: "first", text });
   await ask(`conversations/${chat.number}`, "POST", { verb: "identify", who });
   const [english, chinese] = await listed("articles", "number", 2);
+  const fare = await ask<{ number: number }>("articles", "POST", { content: { title: "Fares", body: "2 euros" } });
+  await publish(ask, fare.number);
   const exam = await addExam(ask);
   await listed("messages", "call");
   caller.end();
@@ -161,9 +167,18 @@ async function addRecords(server: string, ask: Ask): Promise<Demo["ids"]> {
     // Only one person at a time may edit an article.
     "article.en": english!,
     "article.zh": chinese!,
+    fare: fare.number,
     ...exam,
     ...(await addCampaign(ask)),
   };
+}
+
+/** Takes an article's draft through the steps that its library asks for. */
+export async function publish(ask: Ask, number: string | number): Promise<void> {
+  for (const verb of ["submit", "review", "approve", "publish"] as const) {
+    const { article, verbs } = await ask<Http.ArticleDetail>(`articles/${number}`);
+    if (verbs.includes(verb)) await ask(`articles/${number}`, "POST", { verb, version: article.version });
+  }
 }
 
 /** The demo's own exam is for agents only. */

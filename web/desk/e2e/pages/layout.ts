@@ -1,4 +1,4 @@
-// Measures a rendered page. These functions run in the browser: `SCRIPT` is their source, so they import nothing.
+// Measures a rendered page. These functions run in the browser: `scriptFor` has their source, so they import nothing.
 
 export interface Finding {
   kind:
@@ -6,7 +6,10 @@ export interface Finding {
     | "clipped text"
     | "overlapping text"
     | "sideways scroll"
+    | "broken figure"
     | "raw error"
+    | "raw id"
+    | "English label"
     | "early error"
     | "exception"
     | "axe";
@@ -17,9 +20,22 @@ export interface Finding {
 export interface Scope {
   /** The selector of the part to check. The default is the topmost dialog, or else the whole page. */
   within?: string | undefined;
-  /** Text that looks like a raw error and is meant, such as the `{name}` of a template. */
+  /** Text that looks like a raw error, an id or a label and is meant, such as the `{name}` of a template. */
   allowed?: string[] | undefined;
 }
+
+export interface Vocabulary {
+  /** Of things that have names. */
+  ids: string[];
+  /** Texts that the page has in its own language. */
+  english: string[];
+  /** Those of `english` that the configuration translates. Any other is fine where it is the centre's own data. */
+  translated?: string[];
+  /** They may contain an id or a label. */
+  names: string[];
+}
+
+declare const WORDS: { ids: Set<string>; english: Set<string>; names: string[] };
 
 const RULES = {
   /** Fonts differ between machines, and layout rounds. */
@@ -42,6 +58,11 @@ const RULES = {
   /** What its text must stay inside. */
   boxes: "button, .ant-btn, td, th, .sheet, .ant-tag",
   code: "code, pre, .cm-editor",
+  /** What is meant as it is written: a login to type, a number to dial, or the name of a language. */
+  verbatim: "[translate=no], kbd",
+  /** What stands between the names and labels in one text. */
+  separators: "[^ -~’]+|[,:;] | [/|-] |[()]|:$",
+  figure: String.raw`^\s*[+-]?\d[\d.,:]*(\s%)?\s*$`,
   errors:
     "[aria-invalid=true], .ant-form-item-explain-error, .ant-alert-error, .ant-message-error, " +
     "[class*=-status-error]:not(.ant-badge *), main [role=alert]:not(.ant-alert), [role=dialog] [role=alert]:not(.ant-alert)",
@@ -251,6 +272,29 @@ function rawFindings(root: Element, texts: Text[], allowed: string[]): Finding[]
   });
 }
 
+function wordFindings(texts: Text[], allowed: string[]): Finding[] {
+  const separators = new RegExp(RULES.separators);
+  return texts.flatMap(({ data, parentElement: element }): Finding[] => {
+    if (element!.closest(`${RULES.code}, ${RULES.verbatim}`)) return [];
+    const rest = WORDS.names.reduce((text, name) => text.replaceAll(name, "_"), data);
+    const parts = [data, ...rest.split(separators)].map((part) => part.trim());
+    // Nobody writes `call-back` or `team-1` in a sentence.
+    const codes = rest.match(/(?<![^\s])[a-z]+[-_][\w-]+(?![^\s,.])/g) ?? [];
+    const found = (kind: Finding["kind"], among: string[], wrong: Set<string>): Finding[] => {
+      const text = among.find((part) => wrong.has(part) && !allowed.includes(part));
+      return text ? [{ kind, element: describe(element!), detail: `shows ${text}` }] : [];
+    };
+    return [...found("raw id", [...parts, ...codes], WORDS.ids), ...found("English label", parts, WORDS.english)];
+  });
+}
+
+function figureFindings(texts: Text[]): Finding[] {
+  const figure = new RegExp(RULES.figure);
+  return texts
+    .filter((node) => figure.test(node.data) && new Set(linesOf(node).map(({ top }) => top)).size > 1)
+    .map((node) => ({ kind: "broken figure", element: describe(node.parentElement!), detail: "takes several lines" }));
+}
+
 function errorFindings(root: Element): Finding[] {
   const shown = [...root.querySelectorAll(RULES.errors)].filter(isShown);
   return shown
@@ -287,6 +331,8 @@ function measure(scope: Scope): Finding[] {
     ...fieldFindings(root),
     ...textFindings(root, texts),
     ...rawFindings(root, texts, scope.allowed ?? []),
+    ...wordFindings(texts, scope.allowed ?? []),
+    ...figureFindings(texts),
     ...errorFindings(root),
   ];
 }
@@ -299,7 +345,7 @@ function obstacle(button: Element): string | undefined {
   return button.contains(hit) ? undefined : `is covered by ${hit ? describe(hit) : "nothing"}`;
 }
 
-/** What `SCRIPT` leaves in `window.layout`. */
+/** What the script leaves in `window.layout`. */
 export interface Layout {
   measure: typeof measure;
   obstacle: typeof obstacle;
@@ -308,11 +354,17 @@ export interface Layout {
 
 const FUNCTIONS = [
   [describe, labelOf, isShown, rootOf, textsOf, clippersOf, visiblePart, layerOf, linesOf, overlaps, textsToFit],
-  [textFindings, fieldFindings, rawFindings, errorFindings, scrollFindings, measure, obstacle],
+  [textFindings, fieldFindings, rawFindings, wordFindings, figureFindings, errorFindings, scrollFindings],
+  [measure, obstacle],
 ].flat();
 
-export const SCRIPT: string = `{
+export const scriptFor = ({ ids, english, names }: Vocabulary): string => `{
   const RULES = ${JSON.stringify(RULES)};
+  const WORDS = {
+    ids: new Set(${JSON.stringify(ids)}),
+    english: new Set(${JSON.stringify(english)}),
+    names: ${JSON.stringify(names)},
+  };
   ${FUNCTIONS.join("\n")}
   window.layout = { measure, obstacle, rootOf };
 }`;

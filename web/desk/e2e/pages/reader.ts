@@ -6,11 +6,14 @@ import type { Browser, Locator, Page } from "playwright-core";
 
 import "../../src/admin/texts";
 import "../../src/campaigns/texts";
+import "../../src/learning/text";
+import "../../src/sales/text";
 import { type Key, type Language, texts } from "../../src/text";
 import { LONG } from "../harness";
 import { Checks, LAPTOP, PHONE, type Size } from "./checks";
 import type { Demo } from "./demo";
 import type { Scope } from "./layout";
+import { vocabularyOf } from "./vocabulary";
 
 /** A text's key, or its English and Chinese words. */
 export type Label = Key | readonly [string, string];
@@ -48,7 +51,7 @@ export class Reader {
     readonly language: Language,
     private readonly demo: Demo,
   ) {
-    this.checks = new Checks(page);
+    this.checks = new Checks(page, vocabularyOf(demo.configuration, language));
     this.ownSize = language === "en" ? LAPTOP : PHONE;
     this.sizes = LONG || process.env["SCREENSHOTS"] ? [LAPTOP, PHONE] : [this.ownSize];
   }

@@ -75,7 +75,6 @@ export const VIEWS: Record<string, View[]> = {
     ...each("inbox/", ["new", ":conversation"]),
     clicking("inbox", "inboxOptions", "inboxOwnResponses"),
     clicking("inbox", "orderFilters", "inboxSelect"),
-    clicking("inbox/settings", "ruleAdd", "levelAdd"),
     ...(["inboxMove", "inboxSnooze", "inboxMerge", "inboxDelete"] as const).map((action) =>
       clicking("inbox/:conversation", "next", action),
     ),
@@ -89,7 +88,7 @@ export const VIEWS: Record<string, View[]> = {
   ],
   orders: [
     ...each("orders", ["?tray=all&created=dates", "/new", "/files", "/:order"]),
-    clicking("orders?tray=all", "orderViews", "orderViewSave"),
+    clicking("orders?tray=all", "views", "orderViewSave"),
     {
       at: "orders?tray=open&type=complaint",
       name: "bulk action",
@@ -125,7 +124,7 @@ export const VIEWS: Record<string, View[]> = {
   ],
   quality: [
     ...each("quality/", ["findings", "review/1"]),
-    clicking("quality/setup", "qaCardAdd", "qaRuleAdd", "qaSamplingAdd"),
+    clicking("quality/setup", "qaCardAdd", "addRule", "qaSamplingAdd"),
   ],
   shifts: [{ at: "shifts/attendance" }, clicking("shifts", click(".shift-cell button"))],
   floor: each("floor/", ["wall"]),
@@ -164,13 +163,16 @@ export const VIEWS: Record<string, View[]> = {
       steps: [unfold],
       allowed: section === "call_page" ? CALL_VALUES : TEMPLATE_VARIABLES,
     })),
-    ...each("admin/bot/bot?view=", ["new", "dialogues", "settings"]),
+    clicking("admin/inbox", "addRule", "levelAdd"),
+    ...each("admin/bot/bot?view=", ["new", "settings"]),
+    // A saved dialogue has the same name as a type of order.
+    { at: "admin/bot/bot?view=dialogues", allowed: ["Refund"] },
     {
       at: "admin/bot/bot?task=refund",
       steps: [click(".bot-slot summary")],
       allowed: BOT_VARIABLES,
     },
-    clicking("admin/history", "compareVersions"),
+    clicking("admin/history", "compare"),
     { at: "admin/flow", allowed: BOT_VARIABLES },
     ...each("admin/flow/", ["tour?step=record", "message?step=pick_up", "message?view=text"]),
   ],

@@ -2,39 +2,39 @@
 
 import { Checkbox, Input, Select } from "antd";
 import type { ReactElement } from "react";
-import type { Http } from "tandem-client";
 
 import { type Filters, useFilters } from "../address";
+import type { Choice } from "../admin/entries";
 import { useText } from "../context";
-import { useGet } from "../query";
-import type { Page } from "../records";
+import { useRead } from "../read";
 import { periodIn } from "../reports/period-address";
 import { PeriodFilter } from "../reports/period-filter";
+import type { Takes } from "../routes";
 import type { Key } from "../text";
 import { ACTIONS, AREAS, nameOf } from "./names";
-import { KEYS } from "./new-key";
-import type { People } from "./people";
+import { usePeople } from "./people";
 
 /** Days are those of the browser's time zone, and both are included. */
-export function queryOf(filters: Filters): string {
+export function queryOf(filters: Filters): NonNullable<Takes<"GET /audit-log">["query"]> {
   const { person, key, area, action, refused, q } = filters;
   const period = periodIn(filters, "always");
   const given = Object.entries({ ...period, person, key, area, action, refused, q }).filter(([, value]) => value);
-  return new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString();
+  return Object.fromEntries(given);
 }
 
-export function AuditFilters({ people }: { people: People }): ReactElement {
+export function AuditFilters(): ReactElement {
   const { t, language } = useText();
   const [filters, change] = useFilters();
+  const people = usePeople();
   const { q = "", refused } = filters;
-  const keys = useGet<Page<Http.ApiKeyView>>(KEYS).answer?.items.map(({ name }) => ({ value: name, label: name }));
-  const options = (names: typeof AREAS): People["options"] =>
+  const keys = useRead("GET /api-keys", {}).answer?.items.map(({ name }) => ({ value: name, label: name }));
+  const options = (names: typeof AREAS): Choice[] =>
     names.map(([value]) => ({ value, label: nameOf(names, value, language) }));
-  const choice = (name: string, label: Key, options: People["options"]): ReactElement => (
+  const choice = (name: string, label: Key, options: Choice[]): ReactElement => (
     <Select<string | null>
       allowClear
       showSearch={{ optionFilterProp: "label" }}
-      style={{ width: 170 }}
+      style={{ width: 130 }}
       aria-label={t(label)}
       placeholder={t(label)}
       options={options}
@@ -47,16 +47,16 @@ export function AuditFilters({ people }: { people: People }): ReactElement {
       <Input.Search
         key={q}
         allowClear
-        style={{ width: 250 }}
+        style={{ width: 260 }}
         aria-label={t("auditSearch")}
         placeholder={t("auditSearch")}
         defaultValue={q}
         onSearch={(text) => change({ q: text.trim() })}
       />
-      {choice("person", "auditPerson", people.options)}
+      {choice("person", "auditPerson", people)}
       {choice("key", "apiKey", keys ?? [])}
       {choice("area", "auditArea", options(AREAS))}
-      {choice("action", "auditAction", options(ACTIONS))}
+      {choice("action", "action", options(ACTIONS))}
       <PeriodFilter fallback="always" />
       <Checkbox checked={!!refused} onChange={({ target }) => change({ refused: target.checked ? "true" : "" })}>
         {t("auditOnlyRefused")}

@@ -1,42 +1,90 @@
 // For administrators: who did what, and what was refused.
 
-import { Button, Table } from "antd";
-import type { ReactElement } from "react";
+import { Button } from "antd";
+import { type ReactElement, useMemo } from "react";
 import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
+import { Catalog } from "../admin/objects";
 import { useDesk, useText } from "../context";
 import { errorText } from "../errors";
 import { ExportButton } from "../export-button";
 import { Wrong } from "../orders/parts";
-import { usePages } from "../paging";
 import { Head, Hint, Mark, Sheet, Vacant } from "../parts";
-import { refresh } from "../query";
+import { usePagedRead, useRead } from "../read";
+import { WideTable } from "../wide-table";
 import { AuditFilters, queryOf } from "./audit-filters";
+import { detailsOf, type Known } from "./details";
 import { ACTIONS, AREAS, nameOf } from "./names";
-import { type People, usePeople } from "./people";
 
-const LOG = "/api/v1/audit-log";
+/** Every write makes an entry, and a filtered page may take the node seconds. */
+const LIVE = { throttleMs: 5_000 };
+const HEADINGS = [
+  "time",
+  "auditPerson",
+  "apiKey",
+  "auditAddress",
+  "auditArea",
+  "action",
+  "auditAbout",
+  "auditRefused",
+] as const;
+
+/** A spreadsheet would run a cell that begins like a formula. */
+const cell = (text: string): string => `"${text.replace(/^(?=\s*[=+@-])/, "'").replaceAll('"', '""')}"`;
+
+/** The browser keeps blobs outside the page's memory, and on disk once they are large. */
+const lines = (rows: string[][]): Blob => new Blob(rows.map((row) => `${row.map(cell).join()}\r\n`));
+
+function personOf({ catalog }: Known, id: string): string {
+  const name = catalog.title("agent", id);
+  const hasNamesake = catalog.taken("agent").some((other) => other !== id && catalog.title("agent", other) === name);
+  return hasNamesake ? `${name} (${id})` : name;
+}
 
 export default function AuditLogPage(): ReactElement {
-  const { t } = useText();
+  const { t, language } = useText();
   const { api } = useDesk();
   const query = queryOf(useFilters()[0]);
-  const { items, error, isFetching, more } = usePages<Http.AuditEntry>(`${LOG}?${query}`);
-  const people = usePeople();
+  const { items, error, isFetching, more } = usePagedRead("GET /audit-log", { query }, LIVE);
+  const objects = useRead("GET /configuration/objects", {});
+  const catalog = useMemo(() => new Catalog(objects.answer?.kinds ?? {}), [objects.answer]);
+  const campaigns = useRead("GET /campaigns", { query: { limit: 1000 } }, { throttleMs: 60_000 }).answer?.items ?? [];
+  const known = { language, catalog, campaigns };
+
+  async function file(): Promise<Blob> {
+    const [parts, people] = [[lines([HEADINGS.map((key) => t(key))])], new Map<string, string>()];
+    for (let after: string | null | undefined, isFirst = true; isFirst || after; isFirst = false) {
+      const page = await api.call("GET /audit-log", {
+        query: { ...query, limit: 1000, after: after ?? null, export: isFirst },
+      });
+      const rows: string[][] = [];
+      for (const entry of page.items) {
+        const { at, key, address, area, action, refused, error } = entry;
+        const id = entry.person ?? "";
+        if (!people.has(id)) people.set(id, personOf(known, id));
+        const what = [nameOf(AREAS, area, language), nameOf(ACTIONS, action, language), detailsOf(known, entry)];
+        const why = error ? errorText(language, error) : refused ? t("auditRefused") : "";
+        rows.push([new Date(at).toISOString(), people.get(id) ?? "", key ?? "", address ?? "", ...what, why]);
+      }
+      parts.push(lines(rows));
+      after = page.next;
+    }
+    // The byte order mark tells spreadsheets that the file is UTF-8.
+    return new Blob(["\ufeff", ...parts], { type: "text/csv" });
+  }
 
   return (
     <>
       <Head title={t("auditLog")}>
-        <Button onClick={() => refresh(LOG)}>{t("auditRefresh")}</Button>
-        <ExportButton name="audit-log" formats={["csv"]} file={() => api.file(`${LOG}/export?${query}`)} />
+        <ExportButton name="audit-log" formats={["csv"]} file={file} disabled={!objects.answer} />
       </Head>
       <Sheet>
         <div className="stack">
-          <AuditFilters people={people} />
-          <Wrong error={error} />
+          <AuditFilters />
+          <Wrong error={error ?? objects.error} />
           {items?.length === 0 && !more && <Vacant title={t("auditNone")} />}
-          {!!items?.length && <Entries items={items} people={people} />}
+          {!!items?.length && (objects.answer || objects.error) && <Entries items={items} known={known} />}
           {more && (
             <Button loading={isFetching} onClick={more}>
               {t("auditOlder")}
@@ -48,42 +96,41 @@ export default function AuditLogPage(): ReactElement {
   );
 }
 
-function Entries({ items, people }: { items: Http.AuditEntry[]; people: People }): ReactElement {
+function Entries({ items, known }: { items: Http.AuditEntry[]; known: Known }): ReactElement {
   const { t, language } = useText();
   const time = new Intl.DateTimeFormat(language, { dateStyle: "short", timeStyle: "medium" });
   const who = ({ person, key }: Http.AuditEntry): ReactElement => (
     <>
       <div>
-        <bdi>{person ? people.labelOf(person) : "–"}</bdi>
+        <bdi>{person ? personOf(known, person) : "–"}</bdi>
       </div>
       {key && <Hint>{t("auditWithKey", { key })}</Hint>}
     </>
   );
-  const details = ({ about, refused, error }: Http.AuditEntry): ReactElement => (
+  const details = (entry: Http.AuditEntry): ReactElement => (
     <>
-      <div>{about && <code>{about}</code>}</div>
-      {refused && <Mark tone="talks">{t("auditRefused")}</Mark>} {error && errorText(language, error)}
+      <div title={entry.about} style={{ whiteSpace: "pre-line" }}>
+        {detailsOf(known, entry)}
+      </div>
+      {entry.refused && <Mark tone="talks">{t("auditRefused")}</Mark>} {entry.error && errorText(language, entry.error)}
     </>
   );
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: a table that scrolls must be reachable by keyboard.
-    <section className="wide" tabIndex={0} aria-label={t("auditLog")}>
-      <Table<Http.AuditEntry>
-        size="small"
-        rowKey="id"
-        tableLayout="fixed"
-        style={{ minWidth: 960, overflowWrap: "anywhere" }}
-        pagination={false}
-        dataSource={items}
-        columns={[
-          { title: t("auditTime"), width: 170, render: (_, entry) => time.format(entry.at) },
-          { title: t("auditPerson"), width: 170, render: (_, entry) => who(entry) },
-          { title: t("auditArea"), width: 150, render: (_, entry) => nameOf(AREAS, entry.area, language) },
-          { title: t("auditAction"), width: 120, render: (_, entry) => nameOf(ACTIONS, entry.action, language) },
-          { title: t("auditAbout"), render: (_, entry) => details(entry) },
-          { title: t("auditAddress"), width: 130, dataIndex: "address" },
-        ]}
-      />
-    </section>
+    <WideTable<Http.AuditEntry>
+      label={t("auditLog")}
+      rowKey="id"
+      tableLayout="fixed"
+      minWidth={960}
+      style={{ overflowWrap: "anywhere" }}
+      dataSource={items}
+      columns={[
+        { title: t("time"), width: 170, render: (_, entry) => time.format(entry.at) },
+        { title: t("auditPerson"), width: 170, render: (_, entry) => who(entry) },
+        { title: t("auditArea"), width: 150, render: (_, entry) => nameOf(AREAS, entry.area, language) },
+        { title: t("action"), width: 120, render: (_, entry) => nameOf(ACTIONS, entry.action, language) },
+        { title: t("auditAbout"), render: (_, entry) => details(entry) },
+        { title: t("auditAddress"), width: 130, dataIndex: "address" },
+      ]}
+    />
   );
 }

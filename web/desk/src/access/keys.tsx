@@ -1,28 +1,28 @@
 // For administrators: the API keys.
 
-import { App, Button, Popconfirm, Table } from "antd";
+import { Button, Popconfirm } from "antd";
 import { type ReactElement, type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { word } from "../admin/words";
-import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
+import { useText } from "../context";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { Head, Hint, Mark, Sheet, Vacant, When } from "../parts";
-import { useGet } from "../query";
-import type { Page } from "../records";
-import { KEYS, NewKey } from "./new-key";
-import { usePeople } from "./people";
+import { useRead } from "../read";
+import { WideTable } from "../wide-table";
+import { useWrite } from "../write";
+import { NewKey } from "./new-key";
 
 export default function KeysPage(): ReactElement {
   const { t, language } = useText();
-  const { api } = useDesk();
-  const { message } = App.useApp();
-  const { answer, error, again } = useGet<Page<Http.ApiKeyView>>(KEYS, { everyMs: 10_000 });
+  const { run } = useWrite();
+  // The use of a key is not a write.
+  const { answer, error } = useRead("GET /api-keys", {}, { everyMs: 10_000 });
   const [isCreating, setCreating] = useState(false);
-  const people = usePeople();
+  const nameOf = useNames();
   const listed = (names: string[]): string => names.join(language === "zh" ? "、" : "; ");
-  const personOf = (login: string): string => (login === "*" ? t("apiKeyAnybody") : people.labelOf(login));
+  const personOf = (login: string): string => (login === "*" ? t("apiKeyAnybody") : nameOf("person", login));
 
   function expiry({ expires, owner_removed }: Http.ApiKeyView): ReactNode {
     if (owner_removed) return <Mark tone="talks">{t("apiKeyOrphaned")}</Mark>;
@@ -31,10 +31,7 @@ export default function KeysPage(): ReactElement {
   }
 
   function actions({ name, number }: Http.ApiKeyView): ReactElement {
-    const revoke = (): Promise<void> =>
-      api
-        .ask(`${KEYS}/${number}`, { method: "DELETE" })
-        .then(again, (error: unknown) => void message.error(wrong(error)));
+    const revoke = (): Promise<boolean> => run((call) => call("DELETE /api-keys/{number}", { path: { number } }));
     return (
       <div className="row">
         <Button href={`#/admin/audit-log?key=${encodeURIComponent(name)}`}>{t("auditLog")}</Button>
@@ -52,49 +49,46 @@ export default function KeysPage(): ReactElement {
           {t("apiKeyNew")}
         </Button>
       </Head>
-      {isCreating && <NewKey people={people} close={() => setCreating(false)} />}
+      {isCreating && <NewKey close={() => setCreating(false)} />}
       <Sheet>
         <Wrong error={error} />
         {answer?.items.length === 0 && <Vacant title={t("apiKeysNone")} hint={t("apiKeysHint")} />}
         {!!answer?.items.length && (
-          <div className="wide">
-            <Table<Http.ApiKeyView>
-              size="small"
-              rowKey="number"
-              style={{ minWidth: 800 }}
-              pagination={false}
-              dataSource={answer.items}
-              columns={[
-                {
-                  title: t("apiKeyName"),
-                  render: (_, key) => (
-                    <>
-                      <div>{key.name}</div>
-                      <Hint>
-                        <code>{key.prefix}…</code>
-                      </Hint>
-                    </>
-                  ),
-                },
-                {
-                  title: t("apiKeyScopes"),
-                  render: (_, key) =>
-                    listed([
-                      ...(key.read_only ? [t("apiKeyReadOnly")] : []),
-                      ...key.scopes.map((scope) => word(language, `=${scope}`)),
-                    ]),
-                },
-                { title: t("apiKeyOwner"), render: (_, key) => personOf(key.owner) },
-                { title: t("apiKeyActsFor"), render: (_, key) => listed(key.acts_for.map(personOf)) },
-                { title: t("apiKeyExpires"), render: (_, key) => expiry(key) },
-                {
-                  title: t("apiKeyLastUsed"),
-                  render: (_, key) => (key.last_used ? <When at={key.last_used} /> : t("apiKeyNever")),
-                },
-                { title: t("auditAction"), render: (_, key) => actions(key) },
-              ]}
-            />
-          </div>
+          <WideTable<Http.ApiKeyView>
+            label={t("apiKeys")}
+            rowKey="number"
+            minWidth={800}
+            dataSource={answer.items}
+            columns={[
+              {
+                title: t("apiKeyName"),
+                render: (_, key) => (
+                  <>
+                    <div>{key.name}</div>
+                    <Hint>
+                      <code>{key.prefix}…</code>
+                    </Hint>
+                  </>
+                ),
+              },
+              {
+                title: t("apiKeyScopes"),
+                render: (_, key) =>
+                  listed([
+                    ...(key.read_only ? [t("apiKeyReadOnly")] : []),
+                    ...key.scopes.map((scope) => word(language, `=${scope}`)),
+                  ]),
+              },
+              { title: t("apiKeyOwner"), render: (_, key) => personOf(key.owner) },
+              { title: t("apiKeyActsFor"), render: (_, key) => listed(key.acts_for.map(personOf)) },
+              { title: t("apiKeyExpires"), render: (_, key) => expiry(key) },
+              {
+                title: t("apiKeyLastUsed"),
+                render: (_, key) => (key.last_used ? <When at={key.last_used} /> : t("apiKeyNever")),
+              },
+              { title: t("action"), render: (_, key) => actions(key) },
+            ]}
+          />
         )}
       </Sheet>
     </>

@@ -1,64 +1,44 @@
 // The dialog that creates an API key and shows its secret.
 
-import { Button, Checkbox, Form, Input, Modal, Select, Typography } from "antd";
+import { Checkbox, Form, Input, Modal, Select } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import type { Schema } from "../admin/field";
 import { word } from "../admin/words";
 import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
 import { Wrong } from "../orders/parts";
-import { refresh, useGet } from "../query";
-import type { People } from "./people";
+import { useRead } from "../read";
+import { useWrite } from "../write";
+import { usePeople } from "./people";
+import { SecretDialog } from "./secret";
 
-export const KEYS = "/api/v1/api-keys";
 const DAYS = [7, 30, 90, 365, 730];
 const BY_LABEL = { optionFilterProp: "label" };
 
 type Values = Http.NewApiKey & { days: number };
 
-export function NewKey({ people, close }: { people: People; close: () => void }): ReactElement {
+export function NewKey({ close }: { close: () => void }): ReactElement {
   const { t, language } = useText();
-  const { api, person } = useDesk();
+  const { person } = useDesk();
+  const people = usePeople();
   const [form] = Form.useForm<Values>();
-  const [{ secret, error, isBusy = false }, setState] = useState<{ secret?: string; error?: string; isBusy?: boolean }>(
-    {},
-  );
-  const schema = useGet<Schema>("/api/v1/configuration/schema");
-  const permissions =
-    schema.answer?.properties?.["custom_role"]?.items?.properties?.["permissions"]?.items?.oneOf ?? [];
+  const [secret, setSecret] = useState<string>();
+  // A second attempt has to send the same request.
+  const [now] = useState(Date.now);
+  const { run, isBusy, error } = useWrite({ isInline: true });
+  const schema = useRead("GET /configuration/schema", {});
+  const role = (schema.answer as Schema | undefined)?.properties?.["custom_role"]?.items;
+  const permissions = role?.properties?.["permissions"]?.items?.oneOf ?? [];
   const scopes = permissions.map(({ const: value }) => ({ value, label: word(language, `=${value}`) }));
 
-  async function create({ days, ...key }: Values): Promise<void> {
-    setState({ isBusy: true });
-    const json = { ...key, expires: Date.now() + days * 86_400_000 };
-    setState(
-      await api
-        .ask<Http.CreatedApiKey>(KEYS, { method: "POST", json })
-        .catch((error: unknown) => ({ error: wrong(error) })),
-    );
-    await refresh(KEYS);
-  }
+  const create = ({ days, ...key }: Values): Promise<boolean> =>
+    run(async (call) => {
+      setSecret((await call("POST /api-keys", { json: { ...key, expires: now + days * 86_400_000 } })).secret);
+    });
 
   if (secret)
-    return (
-      <Modal
-        open
-        title={t("apiKeyNew")}
-        closable={false}
-        footer={
-          <Button type="primary" onClick={close}>
-            {t("apiKeyCopied")}
-          </Button>
-        }
-      >
-        <p>{t("apiKeyCopy")}</p>
-        <Typography.Text code copyable data-testid="secret">
-          {secret}
-        </Typography.Text>
-      </Modal>
-    );
+    return <SecretDialog title="apiKeyNew" hint="apiKeyCopy" done="apiKeyCopied" secret={secret} close={close} />;
   return (
     <Modal
       open
@@ -85,13 +65,13 @@ export function NewKey({ people, close }: { people: People; close: () => void })
           <Checkbox>{t("apiKeyReadOnly")}</Checkbox>
         </Form.Item>
         <Form.Item name="owner" label={t("apiKeyOwner")} extra={t("apiKeyOwnerHint")}>
-          <Select showSearch={BY_LABEL} options={people.options} />
+          <Select showSearch={BY_LABEL} options={people} />
         </Form.Item>
         <Form.Item name="acts_for" label={t("apiKeyActsFor")} extra={t("apiKeyActsForHint")}>
           <Select
             mode="multiple"
             showSearch={BY_LABEL}
-            options={[{ value: "*", label: t("apiKeyAnybody") }, ...people.options]}
+            options={[{ value: "*", label: t("apiKeyAnybody") }, ...people]}
           />
         </Form.Item>
         <Form.Item name="days" label={t("apiKeyExpires")}>

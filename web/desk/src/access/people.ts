@@ -2,26 +2,17 @@
 
 import { useEffect } from "react";
 
-import { usePages } from "../paging";
+import type { Choice } from "../admin/entries";
+import { usePagedRead } from "../read";
 
-export interface People {
-  options: { value: string; label: string }[];
-  labelOf: (login: string) => string;
-}
-
-export function usePeople(): People {
-  const {
-    items = [],
-    more,
-    isFetching,
-    error,
-  } = usePages<{ id: string; name?: string }>("/api/v1/configuration/people?limit=1000");
+export function usePeople(): Choice[] {
+  const { items = [], more, isFetching, error } = usePagedRead("GET /configuration/people", { query: { limit: 1000 } });
   useEffect(() => {
     if (!isFetching && !error) more?.();
   });
-  const labels = new Map(items.map(({ id, name }) => [id, name && name !== id ? `${name} (${id})` : id]));
-  return {
-    options: [...labels].map(([value, label]) => ({ value, label })),
-    labelOf: (login) => labels.get(login) ?? login,
-  };
+  const all = items.map(({ id, name }) => ({ value: id, label: name || id }));
+  const counts = new Map<string, number>();
+  for (const { label } of all) counts.set(label, (counts.get(label) ?? 0) + 1);
+  // Only namesakes need more than their name.
+  return all.map(({ value, label }) => ({ value, label: counts.get(label) === 1 ? label : `${label} (${value})` }));
 }

@@ -48,9 +48,9 @@ export default function Archive(): ReactElement {
               title: word(language, "queue.name"),
               render: (_, { kind, id }) => (id === WHOLE ? "—" : catalog.title(kind, id)),
             },
-            { title: t("adminKind"), render: (_, { kind }) => word(language, `section:${kind}`) },
+            { title: t("type"), render: (_, { kind }) => word(language, `section:${kind}`) },
             {
-              title: t("signInAction"),
+              title: t("action"),
               render: (_, object) => (
                 <Button size="small" onClick={() => setChosen(object)}>
                   {t("objectRestore")}
@@ -68,13 +68,13 @@ export default function Archive(): ReactElement {
 function Restore({ object, close }: { object: Archived; close: () => void }): ReactElement {
   const { t, language } = useText();
   const catalog = useCatalog();
-  const { save, isSaving } = useSave();
-  const { kind, id, version } = object;
+  const { restore: restoreObject, isSaving } = useSave();
+  const { kind, id } = object;
   const [dropped] = useState(kind === "agent" ? lostSettings(object.value, catalog.entries) : {});
   const [login, setLogin] = useState(loginOf(object.value));
   async function restore(): Promise<void> {
     const value = login === loginOf(object.value) ? dropped : { ...dropped, login };
-    if (await save(() => ({ changes: [{ action: "restore", kind, id, version, value }] }))) close();
+    if (await restoreObject(kind, id, value)) close();
   }
   const keys = Object.keys(dropped)
     .map((key) => wordOf(language, kind, key))

@@ -1,13 +1,13 @@
 // The fields of the centre's own settings: country, logo, colour and modules.
 
-import { App, Button, Select, Switch, Upload } from "antd";
+import { App, Button, Checkbox, InputNumber, Select, Switch, Upload } from "antd";
 import { type ReactElement, useState } from "react";
 
 import { useText } from "../context";
 import { COUNTRIES, countryOf, numberingOf } from "./countries";
 import type { Special } from "./special";
 import { listIn } from "./values";
-import { wordOf } from "./words";
+import { word, wordOf } from "./words";
 
 export function Country({ label, entry, set, table }: Special): ReactElement {
   const { t, language } = useText();
@@ -129,6 +129,27 @@ export function RecordRetention({ label, entry, set, table }: Special): ReactEle
         onChange={(isOn) => set({ records: isOn ? {} : undefined })}
       />
       {!!entry["records"] && table("records")}
+    </div>
+  );
+}
+
+/** A rule without a period keeps recordings for ever, so that has to be chosen. */
+export function Period({ label, entry, set }: Special): ReactElement {
+  const { t, language } = useText();
+  return (
+    <div className="set-line">
+      <InputNumber
+        aria-label={label}
+        value={(entry["keep_days"] ?? null) as number | null}
+        onChange={(days) => set({ keep_days: days ?? undefined, "+forever": undefined })}
+      />
+      {word(language, "unit:days")}
+      <Checkbox
+        checked={!!entry["+forever"]}
+        onChange={({ target }) => set({ keep_days: undefined, "+forever": target.checked || undefined })}
+      >
+        {t("adminForEver")}
+      </Checkbox>
     </div>
   );
 }

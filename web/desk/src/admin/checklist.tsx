@@ -8,7 +8,7 @@ import { errorText, sentence } from "../errors";
 import { HOME } from "../home";
 import { Mark, Sheet } from "../parts";
 import { workers } from "../plain-http";
-import { useRoute } from "../routes";
+import { useRead } from "../read";
 import type { Key } from "../text";
 import { useCatalog } from "./objects";
 import { useSaveCentre } from "./save";
@@ -21,9 +21,9 @@ type Action = [label: string, link: string];
 export function Checklist(): ReactElement {
   const { t, language } = useText();
   const [catalog, saveCentre] = [useCatalog(), useSaveCentre()];
-  const checks = useRoute("GET /checklist", {}, POLL);
-  const https = useRoute("GET /https", {});
-  const backups = useRoute("GET /backups", {}, { everyMs: 15_000 });
+  const checks = useRead("GET /checklist", {}, POLL);
+  const https = useRead("GET /https", {});
+  const backups = useRead("GET /backups", {}, { everyMs: 15_000 });
   const add = (kind: string): Action => [
     t("addOne", { what: word(language, `one:${kind}`) }),
     `#/admin/${kind}/new?from=checklist`,
@@ -31,7 +31,7 @@ export function Checklist(): ReactElement {
   const open = (label: Key, page: string): Action => [t(label), `#/${page}`];
   const trunk = catalog.all("trunk")[0];
   const steps: [check: string, title: Key, hint: Key, ...Action[]][] = [
-    ["https", "goLiveHttps", "goLiveHttpsHint", open("goLiveSetUp", "admin/https")],
+    ["https", "turnOnHttps", "goLiveHttpsHint", open("goLiveSetUp", "admin/https")],
     ["people", "goLivePeople", "goLivePeopleHint", add("queue"), open("goLiveAddPeople", "admin/agent")],
     ["trunk", "goLiveTrunk", "goLiveTrunkHint", trunk ? open("goLiveStatus", "admin/trunk") : add("trunk")],
     ["number", "goLiveNumber", "goLiveNumberHint", add("calendar"), add("menu"), add("number")],

@@ -2,15 +2,17 @@
 
 import { Button, Typography } from "antd";
 import { type ReactElement, useState } from "react";
-
 import { useText } from "../context";
-import { wrong } from "../desk";
 import { type Explained, errorText, sentence } from "../errors";
 import { HOME } from "../home";
+import { isSame } from "../merge";
 import { Hint, Mark, Sheet } from "../parts";
-import { useCall, useRoute } from "../routes";
+import { useRead } from "../read";
+import type { Call } from "../routes";
+import { useWrite } from "../write";
+import { ownKeys } from "./changes";
 import type { Entry, Fault } from "./types";
-import { isSame, patchOf } from "./values";
+import { patchOf } from "./values";
 
 const TIMEOUT_MS = 60_000;
 
@@ -24,27 +26,20 @@ interface Props {
 
 export function ConnectionTest({ kind, id, before, after, onFaults }: Props): ReactElement | null {
   const { t, language } = useText();
-  const call = useCall();
-  const [isRunning, setRunning] = useState(false);
+  const { run, isBusy, error } = useWrite({ isInline: true });
   const [result, setResult] = useState<{ tested: Entry; steps: (Explained & { ok?: boolean | null })[] }>();
-  const providers = useRoute("GET /sign-in/providers", kind === "identity_provider" ? {} : undefined).answer;
+  const providers = useRead("GET /sign-in/providers", kind === "identity_provider" ? {} : undefined).answer;
   const isOauth = kind === "credential" && after["kind"] === "oauth2";
   if (kind !== "trunk" && kind !== "channel" && kind !== "identity_provider" && !isOauth) return null;
-  const json = { kind, id, value: patchOf(before, after) } as const;
-  async function run(): Promise<void> {
-    setRunning(true);
+  const json = { kind, id, value: patchOf(ownKeys(before), ownKeys(after)) } as const;
+  async function test(call: Call): Promise<void> {
     setResult(undefined);
-    try {
-      const { faults } = await call("POST /configuration/preview", { json: { changes: [{ action: "set", ...json }] } });
-      onFaults(faults);
-      if (faults.length === 0)
-        setResult({ tested: after, ...(await call("POST /configuration/test", { json }, TIMEOUT_MS)) });
-    } catch (error) {
-      setResult({ tested: after, steps: [{ ok: false, message: wrong(error) }] });
-    }
-    setRunning(false);
+    const { faults } = await call("POST /configuration/preview", { json: { changes: [{ action: "set", ...json }] } });
+    onFaults(faults);
+    if (faults.length === 0)
+      setResult({ tested: after, ...(await call("POST /configuration/test", { json }, { timeoutMs: TIMEOUT_MS })) });
   }
-  const steps = isSame(result?.tested, after) ? result?.steps : undefined;
+  const steps = error ? [{ ok: false, message: error }] : isSame(result?.tested, after) ? result?.steps : undefined;
   const hasFailed = steps?.some(({ ok }) => ok === false);
   const hasPassed = !!steps?.length && steps.every(({ ok }) => ok);
   return (
@@ -52,7 +47,7 @@ export function ConnectionTest({ kind, id, before, after, onFaults }: Props): Re
       title={t("adminConnection")}
       data-testid="connection-test"
       extra={
-        <Button disabled={!id} loading={isRunning} onClick={run}>
+        <Button disabled={!id} loading={isBusy} onClick={() => run(test)}>
           {t("testLine")}
         </Button>
       }

@@ -22,7 +22,6 @@ export const CONTENTS: Group[] = [
       reasons: "pause codes break away status aux 小休 置忙 状态",
       capacity: "concurrency workload utilization 并发 负载",
       phone: "hot desking SIP devices 座机 电话机 终端",
-      agent_range: "load test 压测",
     },
   },
   {
@@ -47,6 +46,7 @@ export const CONTENTS: Group[] = [
     icon: "inbox",
     pages: {
       channel: "email mailbox IMAP SMTP chat widget SMS WeChat fax web form 邮箱 邮件 在线客服 短信 微信 传真",
+      inbox: "rules triggers automations SLA service levels labels tags ratings CSAT 规则 自动化 服务水平 标签 满意度",
       bot: "chatbot voicebot virtual assistant self-service tasks intents slots 智能客服 自助 任务 意图 词槽",
       template: "macros quick replies 常用语 话术",
       "customer-fields": "custom fields contact attributes CRM 自定义字段 客户属性",

@@ -7,7 +7,7 @@ import { useRef, useState, type KeyboardEvent } from "react";
 import { useText } from "../context";
 import { copy } from "../plain-http";
 import { idFrom, type Choice } from "./entries";
-import { UNCHANGED } from "./values";
+import { UNCHANGED } from "../drafts";
 import { word } from "./words";
 
 /** So many choices can be seen at a glance. */

@@ -7,7 +7,7 @@ import { useText } from "../context";
 import { creating } from "./changes";
 import { TabLeaves } from "./controls";
 import { destinationName, partsOf, TECHNICAL } from "./destinations";
-import { randomId } from "./identity";
+import { idFrom } from "./entries";
 import { useCatalog } from "./objects";
 import { useSave } from "./save";
 import { word } from "./words";
@@ -91,12 +91,13 @@ export function DestinationPicker({ label, value, change, isOfNumber }: Props): 
 function NewAnnouncement({ done }: { done: (destination?: string) => void }): ReactElement {
   const { t, language } = useText();
   const { save, isSaving } = useSave();
+  const taken = useCatalog().taken("flow");
   const [text, setText] = useState("");
   async function create(): Promise<void> {
     const letters = [...text.trim().replace(/\s+/g, " ")];
     const name = letters.slice(0, 30).join("") + (letters.length > 30 ? "…" : "");
     const form = {
-      id: randomId("announcement"),
+      id: idFrom(name, taken, "announcement"),
       name,
       prompts: text,
       language: /\p{Script=Han}/u.test(text) ? "zh" : "en",
@@ -107,7 +108,7 @@ function NewAnnouncement({ done }: { done: (destination?: string) => void }): Re
     <Modal
       open
       title={t("addOne", { what: word(language, "one:announcement") })}
-      okText={t("adminSave")}
+      okText={t("keep")}
       okButtonProps={{ disabled: !text.trim() }}
       confirmLoading={isSaving}
       mask={{ closable: false }}

@@ -43,6 +43,10 @@ export function choicesFor(entries: Entries, key: string): Choice[] | undefined 
     })));
     return [...choicesFor(entries, "types")!, ...[...labels].map(([value, label]) => ({ value, label }))];
   }
+  if (key === "disposition") {
+    const results = new Map(listOf(entries, "queue").flatMap((queue) => Object.entries((queue["dispositions"] ?? {}) as Record<string, string>)));
+    return results.size > 0 ? [...results].map(([value, label]) => ({ value, label })) : undefined;
+  }
   if (key === "sms") return choicesFor({ channel: listOf(entries, "channel").filter((channel) => channel["sms"] || channel["smpp"] || channel["cmpp"]) }, "channel");
   const section = REFERENCES[key];
   return section === undefined ? undefined : listOf(entries, section).map((entry) => ({ value: String(entry[nameKey(section)]), label: called(section, entry) }));
@@ -53,10 +57,16 @@ export function flowChoices({ steps }: { steps: Record<string, FlowFile> }): Cho
   return Object.entries(steps).map(([value, { title }]) => ({ value, label: title || value }));
 }
 
-/** A name of letters, digits, dots and dashes that is not taken yet, from what people call it. */
-export function idFrom(name: string, taken: string[], otherwise: string): string {
+/** Empty for a name in another script, whose few Latin letters would not tell it from others. */
+export function latinOf(name: string): string {
   const plain = name.normalize("NFKD").replace(/[\u0300-\u036f]/g, "").replaceAll("ß", "ss").toLowerCase();
-  const id = plain.replace(/[^a-z0-9]+/g, "-").replace(/^-|-$/g, "").slice(0, 40) || otherwise;
+  return /[^\P{L}\p{Script=Latin}]/u.test(plain) ? "" : plain.replace(/[^a-z0-9]+/g, "-").replace(/^-|-$/g, "").slice(0, 40);
+}
+
+/** An id that is not taken yet. Other scripts get a digest of the name: a counter would give two administrators the same id. */
+export function idFrom(name: string, taken: string[], prefix: string): string {
+  const digest = [...name.trim()].reduce((sum, letter) => (sum * 65_599 + letter.codePointAt(0)!) % 2_176_782_317, 0);
+  const id = latinOf(name) || (digest ? `${prefix}-${digest.toString(36).padStart(6, "0")}` : prefix);
   const all = [id, ...Array.from({ length: taken.length }, (_, number) => `${id}-${number + 2}`)];
   return all.find((id) => !taken.includes(id))!;
 }

@@ -23,7 +23,7 @@ export function faultLine(language: Language, catalog: Catalog, fault: Fault): s
   const isNamed = id && id !== WHOLE && catalog.stored(kind, id);
   const place = [
     word(language, `section:${catalog.formKind(kind, id ?? "")}`),
-    isNamed && catalog.title(kind, id),
+    isNamed ? catalog.title(kind, id) : fault.name,
     key && wordOf(language, kind, key),
   ];
   return place.filter(Boolean).join(" › ") + say(language, "colon") + faultText(language, catalog, fault);

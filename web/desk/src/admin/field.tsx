@@ -151,7 +151,7 @@ export function Row({ name, label, help, isNeeded, faults = [], children }: { na
 }
 
 /** Where the configuration wants SIP addresses. */
-const ADDRESSES: Record<string, string[]> = { address: ["trunk"], proxy: ["trunk"], device: ["agent", "phone", "agent_range"] };
+const ADDRESSES: Record<string, string[]> = { address: ["trunk"], proxy: ["trunk"], device: ["agent", "phone"] };
 
 /** Texts of several lines, and lists whose values have spaces and commas. */
 const LONG = ["template.text", "chat.greeting", "channel.signature", "channel.acknowledgement", "mail.ca_pem", "identity_provider.ca_pem", "smpp.trusted_certificates", "sms.json", "sms.template_json", "do:ask.text", "do:database.query", "do:notify.text", "do:order.text", "customer.address", "customer.note"];

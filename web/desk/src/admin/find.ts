@@ -19,6 +19,9 @@ const OTHER_NAMES: Record<string, string> = {
   music: "music on hold MOH 保持音乐",
   forward_busy: "call forwarding divert CFB 呼叫转移 呼叫前转",
   forward_no_answer: "call forwarding divert CFNA 呼叫转移 呼叫前转",
+  follow_me: "follow me simultaneous ring twinning cell phone 同振 顺振 一号通",
+  rewrite: "dial plan pattern digit manipulation translation 号码变换 改号",
+  emergency_caller_id: "E911 ELIN callback",
   mobile: "cell phone remote agent 手机坐席",
 };
 

@@ -4,8 +4,8 @@ import type { Language } from "../text";
 import { readable } from "./controls";
 import { emergencyNumbers } from "./countries";
 import { destinationName } from "./destinations";
-import { idFrom, nameKey } from "./entries";
-import { idForLogin, loginOf, randomId, withLogin, withSafeScope } from "./identity";
+import { idFrom, latinOf, nameKey } from "./entries";
+import { idForLogin, loginOf, withLogin, withSafeScope } from "./identity";
 import { ONLY_FOR } from "./layout";
 import type { Catalog } from "./objects";
 import { ACCOUNT } from "./providers";
@@ -54,7 +54,7 @@ export function fresh(catalog: Catalog, kind: string, language: Language): Entry
 }
 
 function person(catalog: Catalog, before: Entry, typed: Entry, isNew: boolean): Entry {
-  const suggested = ({ name = "" }: Entry): string => idFrom(String(name), [], String(name).replace(/\s/g, ""));
+  const suggested = ({ name = "" }: Entry): string => latinOf(String(name)) || String(name).replace(/\s/g, "");
   const isFollowing = isNew && typed["name"] !== before["name"] && loginOf(before) === suggested(before);
   const login = isFollowing ? suggested(typed) : String(typed["login"] ?? "");
   const id = isNew && login !== loginOf(before) ? idForLogin(login, catalog.taken("agent")) : before["id"];
@@ -66,7 +66,7 @@ export function completed(catalog: Catalog, kind: string, before: Entry, typed: 
   if (kind === "agent") return person(catalog, before, typed, isNew);
   const [next, key] = [{ ...typed }, NAMED_BY[kind]];
   if (key && isNew && typed[key] !== before[key]) {
-    next[nameKey(kind)] = idFrom(String(typed[key] ?? ""), catalog.taken(kind), randomId(kind));
+    next[nameKey(kind)] = idFrom(String(typed[key] ?? ""), catalog.taken(kind), kind);
   }
   if (kind === "credential") {
     for (const name of Object.keys(next))

@@ -11,14 +11,11 @@ export const loginOf = (person: Entry): string => String(person["login"] ?? pers
 export const idsOf = (entries: Entries, section: string): string[] =>
   listOf(entries, section).map((entry) => String(entry[nameKey(section)]));
 
-/** For a name without Latin letters. A counter would give two administrators the same id. */
-export const randomId = (prefix: string): string => `${prefix}-${Math.random().toString(36).slice(2, 8)}`;
-
 /** A newcomer's id is their login, unless that cannot be an id or was somebody else's. */
 export function idForLogin(login: string, taken: string[]): string {
   return /^[\w.-]{1,64}$/.test(login) && !taken.includes(login)
     ? login
-    : idFrom(login.split("@")[0] ?? "", taken, randomId("person"));
+    : idFrom(login.split("@")[0] ?? "", taken, "person");
 }
 
 /** The login is written down only where it differs from the id. */

@@ -4,10 +4,12 @@ import { Button, Modal, Table, Typography } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
-import { useText } from "../context";
+import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { When } from "../parts";
-import { useCall, useRoute } from "../routes";
+import { useRead } from "../read";
+import type { Call } from "../routes";
+import { useWrite } from "../write";
 import { useCatalog } from "./objects";
 
 /** The node waits for the mail server. */
@@ -22,16 +24,16 @@ interface Sent {
 
 /** Who has a password. One that a person has chosen is not in their object. */
 export function useWithPassword(isNeeded = true): Set<string> | undefined {
-  const { answer } = useRoute("GET /sign-in/accounts", isNeeded ? {} : undefined, { everyMs: 30_000 });
+  const { answer } = useRead("GET /sign-in/accounts", isNeeded ? {} : undefined);
   return answer && new Set(answer.filter((account) => account.has_password).map(({ id }) => id));
 }
 
 /** Of several people, only those without a password are invited. One person alone can get a link to reset theirs. */
 export function InviteButton({ ids }: { ids: string[] }): ReactElement {
   const { t, language } = useText();
-  const [catalog, call] = [useCatalog(), useCall()];
+  const [catalog, { api }] = [useCatalog(), useDesk()];
   const [sent, setSent] = useState<Sent[]>();
-  const [isBusy, setBusy] = useState(false);
+  const { run, isBusy } = useWrite();
   const has = (id: string, key: string): boolean => !!catalog.value("agent", id)?.[key];
   const withPassword = useWithPassword();
   const isReset = ids.length === 1 && ids.every((id) => withPassword?.has(id));
@@ -39,18 +41,21 @@ export function InviteButton({ ids }: { ids: string[] }): ReactElement {
     (id) => !has(id, "identity") && !has(id, "suspended") && (isReset || !withPassword?.has(id)),
   );
   const title = t(isReset ? "linkReset" : "linkInvite");
-  async function invite(): Promise<void> {
+  async function invite(call: Call): Promise<void> {
+    for (const id of invited) await api.settle(`/sign-in/accounts/${encodeURIComponent(id)}/link`);
     setSent([]);
-    setBusy(true);
     for (const id of invited) {
-      const asked = call("POST /sign-in/accounts/{id}/link", { path: { id }, json: { language } }, TIMEOUT_MS);
+      const asked = call(
+        "POST /sign-in/accounts/{id}/link",
+        { path: { id }, json: { language } },
+        { timeoutMs: TIMEOUT_MS },
+      );
       const result = await asked.then(
         (link) => ({ link }),
         (error: unknown) => ({ error: wrong(error) }),
       );
       setSent((earlier = []) => [...earlier, { id, name: catalog.title("agent", id), ...result }]);
     }
-    setBusy(false);
   }
   function outcome({ link, error }: Sent): ReactElement {
     if (!link)
@@ -73,7 +78,7 @@ export function InviteButton({ ids }: { ids: string[] }): ReactElement {
   const problems = new Set(links.flatMap((link) => link.mail_problem ?? []));
   return (
     <>
-      <Button disabled={!withPassword || invited.length === 0} onClick={invite}>
+      <Button disabled={!withPassword || invited.length === 0} onClick={() => run(invite)}>
         {title}
       </Button>
       {sent && (

@@ -45,8 +45,8 @@ export const LAYOUTS: Record<string, Layout> = {
   agent: {
     usual: ["name", "login", "email", "password", "extension", "queues", "role", "team", "suspended"],
     more: {
-      phone: ["phone_password", "answers_on", "device", "mobile", "shows", "always_ready", "site"],
-      forwarding: ["forward_busy", "forward_no_answer", "forward_signed_out", "voicemail", "voicemail_by_email"],
+      phone: ["phone_password", "answers_on", "device", "mobile", "shows", "emergency_caller_id", "always_ready", "site"],
+      forwarding: ["follow_me", "follow_me_after_phone", "forward_busy", "forward_no_answer", "forward_signed_out", "voicemail", "voicemail_by_email"],
       skills: ["skills"],
       leads: ["custom_role", "scope", "supervises"],
       sso: ["identity"],
@@ -58,7 +58,7 @@ export const LAYOUTS: Record<string, Layout> = {
   identity_provider: { usual: ["name", "issuer", "client_id", "secret", "group", "link_domains"], more: { rest: ["groups_claim", "link_by_upn", "scopes", "session_minutes", "api_key_days", "ca_pem"], names: ["id"] } },
   group: { usual: ["name", "role", "custom_role", "team", "queues"], more: {} },
   second_factor: { usual: ["role"], more: {} },
-  centre: { usual: ["name", "language", "numbering", "time_zone", "logo", "colour", "+modules", "records", "vocabulary"], more: {} },
+  centre: { usual: ["name", "language", "numbering", "time_zone", "logo", "colour", "+modules", "records", "emergency_caller_ids", "vocabulary"], more: {} },
   vocabulary: { usual: ["term", "heard_as"], more: {} },
   menu: { usual: ["name", "options", "prompts", "otherwise", "language"], more: {} },
   announcement: { usual: ["name", "prompts", "afterwards", "language"], more: {} },
@@ -68,7 +68,8 @@ export const LAYOUTS: Record<string, Layout> = {
   trunk: {
     usual: ["label", "+provider", "address", "user", "password", "register_seconds", "shows", "prefix", "strip_prefix", "emergency_numbers"],
     more: {
-      dialled: ["add_prefix", "emergency_prefix"],
+      dialled: ["add_prefix", "+towns", "emergency_prefix"],
+      rewriting: ["rewrite"],
       account: ["proxy", "from_user", "from_domain", "identity", "forwarded", "dtmf"],
       encryption: ["srtp", "tls_authority", "tls_name", "tls_certificate", "tls_key"],
       sip: ["codecs", "user_phone", "headers", "headers_in", "headers_out"],
@@ -78,10 +79,10 @@ export const LAYOUTS: Record<string, Layout> = {
       names: ["name"],
     },
   },
+  rewrite: { usual: ["pattern", "except", "strip", "add", "continues"], more: {} },
   screen: { usual: ["pattern", "action"], more: { rest: ["status"] } },
   class: { usual: ["name", "callers", "called", "priority"], more: { skills: ["skills"] } },
-  phone: { usual: ["name", "password"], more: { rest: ["device"] } },
-  agent_range: { usual: ["prefix", "first", "count", "digits", "queues"], more: { phone: ["answers_on", "device", "always_ready"], skills: ["skills"] } },
+  phone: { usual: ["name", "password", "emergency_caller_id"], more: { rest: ["device"] } },
   retention: { usual: ["queue", "disposition", "keep_days"], more: {} },
   service: { usual: ["id", "secret", "fallback", "webhook"], more: { rest: ["may", "transfer_to", "patience_ms", "calls_max"] } },
   order_type: {
@@ -133,7 +134,7 @@ export const LAYOUTS: Record<string, Layout> = {
 export const COLUMNS: Record<string, string[]> = {
   queue: ["+crew", "calendar", "record"], agent: ["login", "extension", "queues", "role", "team"], team: ["lead", "+members"], custom_role: ["permissions"], number: ["+answer"], calendar: ["hours", "zone"],
   trunk: ["address", "prefix", "shows"], screen: ["action"], class: ["callers", "priority"], phone: ["device"],
-  agent_range: ["first", "count", "queues"], retention: ["disposition", "keep_days"], service: ["fallback", "webhook"],
+  retention: ["disposition", "keep_days"], service: ["fallback", "webhook"],
   order_type: ["due", "counted_in", "checks"], unit: ["people", "duties", "offices"], partner: ["webhook", "hands_in"],
   menu: ["options"], announcement: ["prompts"], web_origin: ["url"], call_page: ["url", "queues"],
   identity_provider: ["issuer"], second_factor: [], credential: ["kind", "origins"],
@@ -148,4 +149,4 @@ export function keysOf(kind: string): string[] {
 }
 
 /** Without them there is no entry. */
-export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["login"], queue: ["name"], team: ["name"], custom_role: ["name"], unit: ["name"], order_type: ["name"], trunk: ["label", "address"], calendar: ["label", "zone"], menu: ["name", "options", "prompts"], announcement: ["name", "prompts"], retention: [], identity_provider: ["name", "issuer", "client_id"], second_factor: ["role"], web_origin: ["name", "url"], call_page: ["name", "url"], call_limit: ["name", "per"], channel: ["name", "queue", "+kind"] };
+export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["login"], queue: ["name"], team: ["name"], custom_role: ["name"], unit: ["name"], order_type: ["name"], trunk: ["label", "address"], calendar: ["label", "zone"], menu: ["name", "options", "prompts"], announcement: ["name", "prompts"], retention: ["keep_days"], identity_provider: ["name", "issuer", "client_id"], second_factor: ["role"], web_origin: ["name", "url"], call_page: ["name", "url"], call_limit: ["name", "per"], channel: ["name", "queue", "+kind"] };

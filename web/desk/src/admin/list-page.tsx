@@ -69,6 +69,7 @@ export function ListPage({ kind }: { kind: string }): ReactElement {
     ...(COLUMNS[kind] ?? []).map((key, at) => ({
       title: wordOf(language, kind, key),
       render: (_: unknown, { cells }: Row) => short(cells[at]),
+      onCell: () => (key === "login" ? { translate: "no" as const } : {}),
     })),
   ];
   const rowSelection = {

@@ -17,7 +17,7 @@ export default function Navigation({ back }: { back: string }): ReactElement {
   const [open = ""] = usePathParts();
   const hidden = useBranding().hidden_modules;
   function link(page: string, icon?: IconName): ReactElement {
-    const title = page ? word(language, `section:${page}`) : t("adminOverview");
+    const title = page ? word(language, `section:${page}`) : t("start");
     return (
       <a
         key={page}

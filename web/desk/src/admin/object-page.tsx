@@ -5,8 +5,10 @@ import { type ReactElement, useEffect, useRef, useState } from "react";
 
 import { useFilters, useNavigateIfShown } from "../address";
 import { useText } from "../context";
+import { UNCHANGED } from "../drafts";
+import { FormNotice, useDrafts, useForm } from "../form";
 import { Head, Mark, Sheet, Vacant } from "../parts";
-import { creating, editing, RENAMEABLE, removing, withMembers } from "./changes";
+import { byDay, bySpan, creating, editing, RENAMEABLE, removing, withMembers } from "./changes";
 import { ConnectionTest } from "./connection-test";
 import { titleOf } from "./describe";
 import { nameKey } from "./entries";
@@ -23,20 +25,13 @@ import { useSave } from "./save";
 import { useSchema } from "./schema";
 import { type MenuOption, SIMPLE_FLOWS } from "./simple-flows";
 import type { Entry, Fault } from "./types";
-import { useUnsaved } from "./unsaved";
 import { Uses } from "./uses";
-import { isSame, listIn, UNCHANGED } from "./values";
+import { listIn } from "./values";
 import { word } from "./words";
-
-/** `hasSecret`: a password was typed, which does not outlive the tab. */
-interface Work {
-  before: Entry;
-  after: Entry;
-  hasSecret: boolean;
-}
 
 function isFilled(entry: Entry, field: string): boolean {
   if (field === "options") return listIn<MenuOption>(entry, field).some(({ to }) => to);
+  if (field === "keep_days" && entry["+forever"]) return true;
   return (TOGETHER[field] ?? [field]).some((key) => (entry[key] ?? "") !== "");
 }
 
@@ -47,16 +42,23 @@ export function ObjectPage({ kind, id }: { kind: string; id: string | undefined 
   const [{ from, field }] = useFilters();
   const { save, isSaving } = useSave();
   const [isNew, isSingle, isListed] = [id === undefined, SINGLES.includes(kind), LISTS.includes(kind)];
-  const [work, setWork] = useUnsaved<Work>(`${kind}/${id ?? "new"}`);
   const [first] = useState(() => fresh(catalog, kind, language));
   const [faults, setFaults] = useState<Fault[]>([]);
-  const [discards, setDiscards] = useState(0);
-  const form = useRef<HTMLDivElement>(null);
+  const [resets, setResets] = useState(0);
+  const sheet = useRef<HTMLDivElement>(null);
 
   const stored = id === undefined ? first : (catalog.value(kind, id) ?? (isSingle ? {} : undefined));
-  const before = work?.before ?? withMembers(catalog, kind, id ?? "", stored ?? {});
-  const isLost = ([key, value]: [string, unknown]): boolean => value === UNCHANGED && (isNew || !before[key]);
-  const after = Object.fromEntries(Object.entries(work?.after ?? before).filter((pair) => !isLost(pair)));
+  const name = `admin.${kind}/${id ?? "new"}`;
+  const base = useDrafts().all.get()[name]?.base as Entry | undefined;
+  const current = stored && byDay(kind, withMembers(catalog, kind, id ?? "", stored));
+  // Another entry may have taken this position in a list.
+  const saved = (isListed && base) || current;
+  // An invitation goes to the saved address.
+  const about = kind === "agent" && id ? `/sign-in/accounts/${encodeURIComponent(id)}/link` : undefined;
+  const form = useForm({ name, saved, about, outlivesTab: true });
+  const before = bySpan(kind, base ?? saved ?? {});
+  const isLost = ([key, value]: [string, unknown]): boolean => value === UNCHANGED && (isNew || !saved?.[key]);
+  const after = Object.fromEntries(Object.entries(bySpan(kind, form.value ?? {})).filter((pair) => !isLost(pair)));
   const shown = kind === "agent" ? { ...after, login: loginOf(after) } : after;
   const ownId = id ?? String(after[nameKey(kind)] ?? "");
   const hasSecret = (entry: Entry): boolean =>
@@ -65,25 +67,27 @@ export function ObjectPage({ kind, id }: { kind: string; id: string | undefined 
     );
 
   useEffect(() => {
-    const row = field ? form.current?.querySelector(`[data-field="${CSS.escape(field)}"]`) : undefined;
+    const row = field ? sheet.current?.querySelector(`[data-field="${CSS.escape(field)}"]`) : undefined;
     row?.closest("details")?.setAttribute("open", "");
     row?.scrollIntoView({ block: "center" });
-    const input = (row ?? (isNew ? form.current : null))?.querySelector("input");
+    const input = (row ?? (isNew ? sheet.current : null))?.querySelector("input");
     input?.focus();
     input?.select();
   }, [field, isNew]);
   useEffect(() => {
-    if (faults.length > 0) form.current?.querySelector("[role=alert]")?.scrollIntoView({ block: "center" });
+    if (faults.length > 0) sheet.current?.querySelector("[role=alert]")?.scrollIntoView({ block: "center" });
   }, [faults]);
 
   function change(typed: Entry): void {
     const next = completed(catalog, kind, after, typed, isNew);
-    setWork(isSame(before, next) ? undefined : { before, after: next, hasSecret: hasSecret(next) });
+    // The browser does not store the password itself.
+    form.set(byDay(kind, { ...next, "+typedSecret": hasSecret(next) || undefined }));
   }
-  function discard(): void {
-    setWork(undefined);
+  /** Some fields keep rows of their own, so they are drawn anew. */
+  function reset(how = form.discard): void {
+    how();
     setFaults([]);
-    setDiscards(discards + 1);
+    setResets(resets + 1);
   }
   async function submit(): Promise<void> {
     const needed = (NEEDED[kind] ?? schema.required ?? []).filter((key) => isNew || key !== NAMED_BY[kind]);
@@ -94,7 +98,7 @@ export function ObjectPage({ kind, id }: { kind: string; id: string | undefined 
       { onFaults: setFaults },
     );
     if (!isSaved) return;
-    discard();
+    reset();
     // A newcomer's page stays open, because they still have to be invited.
     if (isNew && kind === "agent") navigate(catalog.link(kind, ownId).slice(1), { replace: true });
     else if (from === "checklist") navigate("/admin");
@@ -107,8 +111,8 @@ export function ObjectPage({ kind, id }: { kind: string; id: string | undefined 
     ? section
     : isNew
       ? t("addOne", { what: word(language, `one:${kind}`) })
-      : titleOf(language, catalog, kind, before);
-  const count = listIn(before, "+crew").length + listIn(before, "+members").length;
+      : titleOf(language, catalog, kind, saved ?? before);
+  const count = listIn(saved, "+crew").length + listIn(saved, "+members").length;
   const [removal, question] =
     kind === "agent"
       ? (["adminLeave", "adminLeaveAsk"] as const)
@@ -120,11 +124,11 @@ export function ObjectPage({ kind, id }: { kind: string; id: string | undefined 
       }))
     )
       return;
-    discard();
+    reset();
     navigate(`/admin/${kind}`);
   }
 
-  if (!stored && !work)
+  if (!form.value)
     return (
       <Vacant title={t("adminMissing")}>
         <Button href="#/admin/archive">{t("objectArchive")}</Button>
@@ -149,9 +153,9 @@ export function ObjectPage({ kind, id }: { kind: string; id: string | undefined 
       )}
       <div className="admin-head">
         <Head title={title}>
-          {work && <Mark tone="writes">{t("adminUnsaved")}</Mark>}
-          {work && (
-            <Button type="text" onClick={discard}>
+          {form.isDirty && <Mark tone="writes">{t("adminUnsaved")}</Mark>}
+          {form.isDirty && (
+            <Button type="text" onClick={() => reset()}>
               {t("discard")}
             </Button>
           )}
@@ -167,23 +171,26 @@ export function ObjectPage({ kind, id }: { kind: string; id: string | undefined 
             </Button>
           )}
           {!isNew && SIMPLE_FLOWS.includes(kind) && (
-            <Button href={`#/admin/flow/${ownId}`}>{t("adminOpenDesigner")}</Button>
+            <Button href={`#/admin/flow/${ownId}`}>{t("openInDesigner")}</Button>
           )}
-          <Button type="primary" disabled={!work && !isNew} loading={isSaving} onClick={submit}>
-            {t("adminSave")}
+          <Button type="primary" disabled={!form.isDirty && !isNew} loading={isSaving} onClick={submit}>
+            {t("keep")}
           </Button>
         </Head>
       </div>
       <div className="admin-object">
         <Sheet data-testid="entry">
-          <div ref={form} className="stack" inert={isSaving}>
+          <div ref={sheet} className="stack" inert={isSaving}>
             <span className="soft">{help(language, `section:${kind}`)}</span>
-            {work?.hasSecret && !hasSecret(after) && <Alert type="warning" showIcon title={t("adminSecretLost")} />}
+            <FormNotice form={{ ...form, takeTheirs: () => reset(form.takeTheirs) }} />
+            {!!after["+typedSecret"] && !hasSecret(after) && (
+              <Alert type="warning" showIcon title={t("adminSecretLost")} />
+            )}
             {[...new Set(others.map((fault) => faultLine(language, catalog, fault)))].map((line) => (
               <Alert key={line} type="error" showIcon title={line} />
             ))}
             <Fields
-              key={`${discards} ${JSON.stringify(before)}`}
+              key={`${resets} ${JSON.stringify(saved)}`}
               of={kind}
               schema={schema}
               value={shown}

@@ -2,11 +2,11 @@
 
 import { createContext, useContext } from "react";
 import type { Http } from "tandem-client";
-
+import { UNCHANGED } from "../drafts";
 import { type Choice, called, choicesFor, type Entries } from "./entries";
 import { formOf, SIMPLE_FLOWS } from "./simple-flows";
 import type { Entry, FlowFile } from "./types";
-import { listIn, UNCHANGED } from "./values";
+import { listIn } from "./values";
 
 /** The id of a section that is stored as one object. */
 export const WHOLE = "all";
@@ -93,21 +93,12 @@ export class Catalog {
   }
 
   /** For an id in a message, whose kind is not known. */
-  anyTitle(id: string): string {
-    const kinds = [
-      "queue",
-      "flow",
-      "agent",
-      "calendar",
-      "trunk",
-      "team",
-      "custom_role",
-      "channel",
-      "unit",
-      "order_type",
-    ];
-    const [kind, ...others] = kinds.filter((one) => this.value(one, id));
-    return kind && others.length === 0 && !/^\d+$/.test(id) ? this.title(kind, id) : id;
+  anyTitle(text: string): string {
+    const id = text.replace(/^(queue|flow|person|voicemail):/, "");
+    const names = new Set(
+      Object.keys(this.kinds).flatMap((kind) => (this.stored(kind, id) ? this.title(kind, id) : [])),
+    );
+    return names.size === 1 && !/^\d+$/.test(id) ? [...names].join() : text;
   }
 
   /** For a flow, whether it is a menu or an announcement. */
@@ -116,6 +107,8 @@ export class Catalog {
   }
 
   link(kind: string, id: string): string {
+    // Load tests use these, and they have no form.
+    if (kind === "agent_range") return "#/admin/text";
     if (id === WHOLE && [...LISTS, ...SINGLES].includes(kind)) return `#/admin/${kind}`;
     return `#/admin/${this.formKind(kind, id)}/${encodeURIComponent(id)}${id === "new" ? "/edit" : ""}`;
   }

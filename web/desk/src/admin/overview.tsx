@@ -6,13 +6,13 @@ import { Navigate } from "react-router";
 
 import { useBranding } from "../branding";
 import { useText } from "../context";
+import { useDrafts } from "../form";
 import { Head, Hint, Sheet } from "../parts";
 import { useShown } from "../shown";
 import { Checklist } from "./checklist";
 import { CONTENTS, type Group, PAGES, pagesIn } from "./contents";
 import { help } from "./help";
 import { useCatalog, WHOLE } from "./objects";
-import { useUnsavedWork } from "./unsaved";
 import { ConfigurationWarnings } from "./warnings";
 import { word } from "./words";
 
@@ -20,8 +20,8 @@ export function Overview(): ReactElement {
   const { t, language } = useText();
   const catalog = useCatalog();
   const hidden = useBranding().hidden_modules;
-  const unsaved = Object.keys(useShown(useUnsavedWork().all)).flatMap((path) => {
-    const [kind = "", id = WHOLE] = path.split("/");
+  const unsaved = Object.keys(useShown(useDrafts().all)).flatMap((path) => {
+    const [kind = "", id = WHOLE] = /^admin\.(.*)/.exec(path)?.[1]?.split("/") ?? [];
     const name = id !== WHOLE && catalog.stored(kind, id) ? t("colon") + catalog.title(kind, id) : "";
     return PAGES.includes(kind) ? (
       <a key={path} href={`#/admin/${kind}/${encodeURIComponent(id)}`}>

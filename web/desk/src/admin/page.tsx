@@ -6,13 +6,9 @@ import "./texts";
 
 import { Alert, Spin } from "antd";
 import { type ComponentType, lazy, type ReactElement, useEffect, useMemo } from "react";
-
 import { usePathParts } from "../address";
-import { useText } from "../context";
 import { Guarded } from "../frame/guarded";
-import { queries } from "../query";
-import { urlOf, useRoute } from "../routes";
-import { useShown } from "../shown";
+import { useRead } from "../read";
 import { CONTENTS, PAGES } from "./contents";
 import { Choices, type Schema } from "./field";
 import { ListPage } from "./list-page";
@@ -21,7 +17,6 @@ import { Catalog, CatalogContext, LISTS, SINGLES, WHOLE } from "./objects";
 import { GroupPage, Overview } from "./overview";
 import { SchemaContext } from "./schema";
 import { Sounds } from "./sounds";
-import { useUnsavedWork } from "./unsaved";
 
 /** These need no objects, so they also open while the cluster has no leader. */
 const INDEPENDENT = new Map<string, ComponentType>([
@@ -30,6 +25,7 @@ const INDEPENDENT = new Map<string, ComponentType>([
   ["audit-log", lazy(() => import("../access/audit-log"))],
   ["cluster", lazy(() => import("../cluster/page"))],
   ["fraud", lazy(() => import("../fraud/page"))],
+  ["inbox", lazy(() => import("../inbox/settings/page"))],
   ["jobs", lazy(() => import("../jobs/page"))],
   ["lines", lazy(() => import("../lines/page"))],
   ["webhooks", lazy(() => import("../webhooks/page"))],
@@ -62,17 +58,13 @@ function content(page: string, id: string | undefined, isNew: boolean): ReactEle
 }
 
 export default function AdminPage(): ReactElement {
-  const { t } = useText();
   const [page = "", id, edit] = usePathParts();
-  const objects = useRoute("GET /configuration/objects", {});
-  const schema = useRoute("GET /configuration/schema", {});
+  const objects = useRead("GET /configuration/objects", {});
+  // The schema is large, and changes only with the program.
+  const schema = useRead("GET /configuration/schema", {}, { isFrozen: true });
   const catalog = useMemo(() => objects.answer && new Catalog(objects.answer.kinds), [objects.answer]);
-  const isFull = useShown(useUnsavedWork().isFull);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: each page starts at its top, with what others have saved meanwhile.
-  useEffect(() => {
-    scrollTo(0, 0);
-    void queries.refetchQueries({ queryKey: [urlOf("GET /configuration/objects", {})] }, { cancelRefetch: false });
-  }, [page, id]);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each page starts at its top.
+  useEffect(() => void scrollTo(0, 0), [page, id]);
 
   const Independent = INDEPENDENT.get(page);
   if (Independent)
@@ -89,7 +81,7 @@ export default function AdminPage(): ReactElement {
     <CatalogContext value={catalog}>
       <SchemaContext value={schema.answer as Schema}>
         <Choices value={catalog.choices}>
-          {(error || isFull) && <Alert type="warning" showIcon title={error ?? t("adminStorageFull")} />}
+          {error && <Alert type="warning" showIcon title={error} />}
           <Guarded key={page} fallback={<Spin />}>
             {content(page, id, id === "new" && !edit)}
           </Guarded>

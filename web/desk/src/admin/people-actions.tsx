@@ -19,7 +19,7 @@ export function PersonState({ person, hasPassword }: { person: Entry; hasPasswor
   const { t } = useText();
   if (person["suspended"]) return <Mark>{t("accountSuspended")}</Mark>;
   return hasPassword || person["identity"] ? (
-    <Mark tone="free">{t("accountActive")}</Mark>
+    <Mark tone="free">{t("active")}</Mark>
   ) : (
     <Mark tone="held">{t("adminNoPassword")}</Mark>
   );

@@ -4,9 +4,8 @@ import { Alert, App } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
-import { useText } from "../context";
+import { useDesk, useText } from "../context";
 import { ImportButton } from "../imports/button";
-import { useCall } from "../routes";
 import { Catalog, useCatalog } from "./objects";
 import { changesOf, merge, questionsOf, repeatedExtension, type Screened, screen } from "./people";
 import { useSave } from "./save";
@@ -51,10 +50,10 @@ function Notes({ found }: { found: Screened }): ReactElement[] {
 export function PeopleImport({ done }: { done: (ids: string[]) => void }): ReactElement {
   const { t } = useText();
   const { message } = App.useApp();
-  const [catalog, call, { save }] = [useCatalog(), useCall(), useSave()];
+  const [catalog, { api }, { save }] = [useCatalog(), useDesk(), useSave()];
 
   async function take(file: Http.PeopleFile, answers: Record<string, string>): Promise<void> {
-    const now = new Catalog((await call("GET /configuration/objects", {})).kinds);
+    const now = new Catalog((await api.call("GET /configuration/objects", {})).kinds);
     const people = screened(now, file.people).rows;
     const merged = merge(now.entries, people, { agent: now.taken("agent"), team: now.taken("team") }, answers);
     if ("line" in merged) throw new Error(t("peopleUnknown", merged));
@@ -75,9 +74,10 @@ export function PeopleImport({ done }: { done: (ids: string[]) => void }): React
     done(ids());
   }
   return (
-    <ImportButton<Http.PeopleFile>
+    <ImportButton
       label={t("peopleImport")}
-      route="/api/v1/configuration/people"
+      route="POST /configuration/people"
+      input={{}}
       limitMib={8}
       ask={({ people }) => questionsOf(catalog.entries, screened(catalog, people).rows)}
       summary={({ people }) => {
@@ -88,7 +88,7 @@ export function PeopleImport({ done }: { done: (ids: string[]) => void }): React
         const repeated = repeatedExtension(catalog.entries, screened(catalog, people).rows);
         return repeated && <Alert type="error" showIcon title={t("adminExtensionRepeated", repeated)} />;
       }}
-      run={(_path, _file, preview, answers) => take(preview, answers)}
+      run={(_input, preview, answers) => take(preview, answers)}
     />
   );
 }

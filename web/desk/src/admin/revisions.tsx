@@ -3,13 +3,10 @@
 import { Button, Drawer, Table } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { useText } from "../context";
 import { Wrong } from "../orders/parts";
-import { usePages } from "../paging";
 import { Head, Sheet, Vacant, When } from "../parts";
-import { refresh } from "../query";
-import { urlOf, useRoute } from "../routes";
+import { usePagedRead, useRead } from "../read";
 import { Comparison } from "./comparison";
 import { useCatalog, WHOLE } from "./objects";
 import { useSave } from "./save";
@@ -23,16 +20,15 @@ export default function Revisions(): ReactElement {
   const catalog = useCatalog();
   const { replace } = useSave();
   const [id, setId] = useState<number>();
-  const { items, error, more } = usePages<Http.RevisionView>(urlOf("GET /configuration/revisions", {}));
-  const held = useRoute("GET /configuration", {}).answer;
-  const old = useRoute(
+  const { items, error, more } = usePagedRead("GET /configuration/revisions", {});
+  const held = useRead("GET /configuration", {}).answer;
+  const old = useRead(
     "GET /configuration/revisions/{id}",
     id ? { path: { id }, query: { keep_people: true } } : undefined,
   );
   const texts = old.answer && textsOf(old.answer);
   async function goBack(draft: Texts | null, ...question: [string, string]): Promise<void> {
     if (held && (await replace(held, draft, t("adminNoteRollBack"), { question }))) setId(undefined);
-    await refresh("/api/v1/configuration");
   }
   /** A node's note lists the changed objects by their ids. */
   function named(note: string): string {
@@ -43,7 +39,7 @@ export default function Revisions(): ReactElement {
           word(language, `section:${catalog.formKind(kind, object)}`),
           object !== WHOLE && catalog.title(kind, object),
         ];
-        return parts.filter(Boolean).join(t("colon")) + (verb === "removed" ? ` (${t("adminRemoved")})` : "");
+        return parts.filter(Boolean).join(t("colon")) + (verb === "removed" ? ` (${t("removed")})` : "");
       },
     );
     return names.join("; ") + (/and \d+ more/.test(note) ? " …" : "");
@@ -71,22 +67,22 @@ export default function Revisions(): ReactElement {
             { title: t("name"), render: (_, { by }) => catalog.title("agent", by) },
             { title: t("adminWhatChanged"), render: (_, row) => (row.is_of_files ? t("filesHold") : named(row.note)) },
             {
-              title: t("signInAction"),
+              title: t("action"),
               render: (_, row) =>
                 !row.is_of_files && (
                   <Button size="small" onClick={() => setId(row.revision)}>
-                    {t("compareVersions")}
+                    {t("compare")}
                   </Button>
                 ),
             },
           ]}
         />
-        {more && <Button onClick={more}>{t("objectsMore")}</Button>}
+        {more && <Button onClick={more}>{t("showMore")}</Button>}
       </Sheet>
       <Drawer
         open={id !== undefined}
         size={900}
-        title={t("compareVersions")}
+        title={t("compare")}
         onClose={() => setId(undefined)}
         extra={
           texts && (

@@ -1,25 +1,24 @@
 // Every change goes this way: the node checks it, the administrator confirms its consequences, and it takes effect.
 
 import { App } from "antd";
-import { useRef, useState } from "react";
 
 import type { Http } from "tandem-client";
-
 import { loadBranding } from "../branding";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
-import { errorText, sentence } from "../errors";
-import { refresh } from "../query";
-import { type Gives, useCall } from "../routes";
-import { Gone, type Plan, setting, Taken } from "./changes";
-import { faultLine } from "./faults";
+import { refreshed } from "../freshness";
+import { Cancelled, Refused } from "../refused";
+import type { Call, Gives } from "../routes";
+import { useWrite } from "../write";
+import { Gone, type Plan, restoring, setting, Taken } from "./changes";
+import { faultLine, faultText } from "./faults";
 import { Catalog, useCatalog, WHOLE } from "./objects";
 import { summary } from "./summary";
 import type { Entry, Fault, Texts } from "./types";
 import { wordOf } from "./words";
 
 /** Longer than a node waits for a commit. */
-const TIMEOUT_MS = 60_000;
+const SLOW = { timeoutMs: 60_000 };
 
 export interface Options {
   /** Asked even if the change has no consequences, with the label of the button that confirms it. */
@@ -32,23 +31,12 @@ export interface Options {
 
 export interface Saving {
   /** `plan` gets the objects as they are now. */
-  save: (plan: (catalog: Catalog) => Plan, options?: Options) => Promise<boolean>;
+  save: (plan: (catalog: Catalog, call: Call) => Promise<Plan> | Plan, options?: Options) => Promise<boolean>;
+  /** Brings an archived object back with its members, and sets these keys. */
+  restore: (kind: string, id: string, keys: Entry) => Promise<boolean>;
   /** Replaces the whole configuration, unless it has changed since it was read. Null returns to the nodes' files. */
   replace: (held: Http.Edition, draft: Texts | null, note: string, options: Options) => Promise<boolean>;
   isSaving: boolean;
-}
-
-/** Shows why some work failed. */
-export function useTries(): (work: Promise<unknown>) => Promise<boolean> {
-  const { message } = App.useApp();
-  return (work) =>
-    work.then(
-      () => true,
-      (error: unknown) => {
-        void message.error(sentence(wrong(error)), 8);
-        return false;
-      },
-    );
 }
 
 const bullets = (lines: string[]): React.ReactNode =>
@@ -63,9 +51,7 @@ const bullets = (lines: string[]): React.ReactNode =>
 export function useSave(): Saving {
   const { t, language } = useText();
   const { modal, message } = App.useApp();
-  const [desk, call, shown] = [useDesk(), useCall(), useCatalog()];
-  const [isSaving, setSaving] = useState(false);
-  const isRunning = useRef(false);
+  const [{ api }, shown, write] = [useDesk(), useCatalog(), useWrite()];
 
   function refuse(faults: Fault[], { onFaults }: Options): false {
     if (onFaults) onFaults(faults);
@@ -84,9 +70,9 @@ export function useSave(): Saving {
   ): Promise<boolean> {
     if (preview.faults.length > 0) return refuse(preview.faults, options);
     options.onFaults?.([]);
-    const lines = [...notes, ...preview.consequences.map((one) => sentence(errorText(language, one)))];
+    const lines = [...notes, ...preview.consequences.map((one) => faultText(language, shown, one))];
     if (options.isConfirmed || (lines.length === 0 && !options.question)) return true;
-    const [title, okText] = options.question ?? [t("adminConsequences"), t("adminSaveAnyway")];
+    const [title, okText] = options.question ?? [t("adminConsequences"), t("saveAnyway")];
     return modal.confirm({
       title,
       okText,
@@ -98,62 +84,76 @@ export function useSave(): Saving {
     });
   }
 
-  async function run(options: Options, commit: () => Promise<unknown>): Promise<boolean> {
-    if (isRunning.current) return false;
-    isRunning.current = true;
-    setSaving(true);
-    try {
-      if (!(await commit())) return false;
-      await Promise.all([refresh("/api/v1/configuration/objects"), loadBranding(desk.api)]);
-      void refresh("/api/v1/sign-in/accounts");
-      void refresh("/api/v1/configuration/warnings");
-      void message.success({ key: "saved", content: t("adminSaved") });
-      return true;
-    } catch (error) {
-      const known = error instanceof Gone ? t("adminGone") : error instanceof Taken && t("adminTaken");
-      return refuse([{ message: known || wrong(error) }], options);
-    } finally {
-      isRunning.current = false;
-      setSaving(false);
+  function run(options: Options, commit: (call: Call) => Promise<unknown>): Promise<boolean> {
+    function explain(error: unknown): false {
+      const isStale = error instanceof Refused && error.body.reason?.code === "object-version-stale";
+      const known =
+        error instanceof Gone ? "adminGone" : error instanceof Taken ? "adminTaken" : isStale && "adminStale";
+      return refuse([{ message: known ? t(known) : wrong(error) }], options);
     }
+    return write.run(async (call) => {
+      if (!(await commit(call).catch(explain))) throw new Cancelled();
+      await Promise.all([refreshed(), loadBranding(api)]);
+      void message.success({ key: "saved", content: t("saved") });
+    });
   }
 
+  /** The node checks the result, in which a removed object is simply missing. People need to know what still uses it. */
+  async function withUses(faults: Fault[], changes: Http.ObjectChange[]): Promise<Fault[]> {
+    const removals = changes.filter(({ action }) => action === "archive");
+    const stillUses = ({ kind, id }: Http.ObjectChange): string => t("adminStillUsed", { name: shown.title(kind, id) });
+    const [first] = removals;
+    // A removal takes the other kinds off most of their users.
+    if (first && changes.length === 1 && !["agent", "queue", "team"].includes(first.kind)) {
+      const { items } = await api.call("GET /configuration/objects/{kind}/{id}/uses", { path: first });
+      const others = items.filter(({ kind, id }) => kind !== first.kind || id !== first.id);
+      if (others.length > 0) return others.map((use) => ({ ...use, message: stillUses(first) }));
+    }
+    return faults.map((fault) => {
+      const named = Object.values(fault.reason?.params ?? {});
+      const used = removals.find(
+        ({ kind, id }) => fault.kind && (fault.kind !== kind || fault.id !== id) && named.includes(id),
+      );
+      return used ? { ...fault, reason: null, message: stillUses(used) } : fault;
+    });
+  }
+
+  const save: Saving["save"] = (plan, options = {}) =>
+    run(options, async (call) => {
+      const { changes, overwrites } = await plan(
+        new Catalog((await call("GET /configuration/objects", {})).kinds),
+        call,
+      );
+      const notes = overwrites?.keys.map((key) =>
+        t("adminOverwrites", { what: wordOf(language, overwrites.kind, key) }),
+      );
+      const preview = await call("POST /configuration/preview", { json: { changes } }, SLOW);
+      if (preview.faults.length > 0) return refuse(await withUses(preview.faults, changes), options);
+      return (
+        (await isAccepted(preview, options, notes)) && call("POST /configuration/changes", { json: { changes } }, SLOW)
+      );
+    });
+
   return {
-    isSaving,
-    save: (plan, options = {}) =>
-      run(options, async () => {
-        const { changes, overwrites } = plan(new Catalog((await call("GET /configuration/objects", {})).kinds));
-        const notes = overwrites?.keys.map((key) =>
-          t("adminOverwrites", { what: wordOf(language, overwrites.kind, key) }),
-        );
-        const preview = await call("POST /configuration/preview", { json: { changes } }, TIMEOUT_MS);
-        // The node checks the result, in which a removed object is simply missing.
-        const faults = preview.faults.map((fault): Fault => {
-          const named = Object.values(fault.reason?.params ?? {});
-          const used = changes.find(
-            ({ action, id }) => action === "archive" && fault.kind && fault.id !== id && named.includes(id),
-          );
-          return used
-            ? { ...fault, reason: null, message: t("adminStillUsed", { name: shown.title(used.kind, used.id) }) }
-            : fault;
+    isSaving: write.isBusy,
+    save,
+    restore: (kind, id, keys) =>
+      save(async (now, call) => {
+        const { items } = await call("GET /configuration/objects/{kind}/{id}/saves", {
+          path: { kind, id },
+          query: { limit: 1 },
         });
-        if (faults.length > 0) return refuse(faults, options);
-        return (
-          (await isAccepted(preview, options, notes)) &&
-          call("POST /configuration/changes", { json: { changes } }, TIMEOUT_MS)
-        );
+        return restoring(now, kind, id, keys, items[0]?.left ?? []);
       }),
     replace: (held, draft, note, options) =>
-      run(options, async () => {
+      run(options, async (call) => {
         const preview = draft
-          ? await call("POST /configuration/preview", { json: { draft } }, TIMEOUT_MS)
+          ? await call("POST /configuration/preview", { json: { draft } }, SLOW)
           : { faults: [], consequences: [] };
-        const parsed = draft
-          ? await call("POST /configuration/draft", { json: { draft, edits: [] } }, TIMEOUT_MS)
-          : held;
+        const parsed = draft ? await call("POST /configuration/draft", { json: { draft, edits: [] } }, SLOW) : held;
         return (
           (await isAccepted(preview, options, summary(language, shown, held, parsed))) &&
-          call("PUT /configuration", { json: { over: held.revision, draft, note } }, TIMEOUT_MS)
+          call("PUT /configuration", { json: { over: held.revision, draft, note } }, SLOW)
         );
       }),
   };

@@ -2,8 +2,9 @@
 //
 // A flow counts as one only if the form would write it back exactly, so saving never loses what the designer added.
 
+import { isSame } from "../merge";
 import type { Entry, FlowFile } from "./types";
-import { isSame, listIn, patched } from "./values";
+import { listIn, patched } from "./values";
 
 export const SIMPLE_FLOWS = ["menu", "announcement"];
 

@@ -3,71 +3,62 @@
 
 import { App, Button, Popconfirm, Select, Table, Upload } from "antd";
 import { useEffect, useRef, useState } from "react";
+import type { Http } from "tandem-client";
 
-import { Refused } from "../api";
+import { codeOf } from "../api";
 import { useDesk, useText } from "../context";
+import { useNames } from "../names";
 import { Head, Sheet, Vacant, When } from "../parts";
-import type { Page } from "../records";
-import { useTries } from "./save";
+import { useRead } from "../read";
+import { useWrite } from "../write";
 import { idFrom } from "./entries";
 import { toWav } from "./wav";
 
-interface Prompt {
-  name: string;
-  at: number;
-  by: string;
-  bytes: number;
-}
-
-const PATH = "/api/v1/prompts";
+type Prompt = Http.PromptView;
 
 /** What is there, and how something comes there. */
 function useSounds() {
   const { api } = useDesk();
   const { t } = useText();
-  const tries = useTries();
+  const { run } = useWrite();
   const { modal } = App.useApp();
-  const [prompts, setPrompts] = useState<Prompt[]>([]);
+  const { answer, error } = useRead("GET /prompts", {});
+  const prompts = answer?.items ?? [];
   const player = useRef(new Audio()).current;
-  const ask = () => api.ask<Page<Prompt>>(PATH).then((page) => setPrompts(page.items));
-  useEffect(() => {
-    void tries(ask());
-    return () => player.pause();
-  }, [api]);
+  useEffect(() => () => player.pause(), [player]);
 
   /** Answers its name; nothing if it is not wanted in place of another one. */
   async function upload(sound: Blob, called: string): Promise<string | undefined> {
     const name = called.replace(/\.\w+$/, "").replace(/[/\\\p{Cc}]+/gu, "_").trim() + ".wav";
-    const path = `${PATH}/${encodeURIComponent(name)}`;
+    const path = { id: name };
     const body = await toWav(sound);
     const replaces = () => modal.confirm({ title: t("replaceAsk", { name }), okText: t("replace"), cancelText: t("cancel") });
     const isKnown = prompts.some((prompt) => prompt.name === name);
     if (isKnown && !(await replaces())) return undefined;
     try {
-      await api.ask(isKnown ? path : `${path}?replace=false`, { method: "PUT", body });
+      await api.call("PUT /prompts/{id}", { path, query: { replace: isKnown }, body });
     } catch (error) {
       // Somebody else has uploaded one of that name meanwhile.
-      if (isKnown || !(error instanceof Refused && error.body.code === "conflict")) throw error;
+      if (isKnown || codeOf(error) !== "conflict") throw error;
       if (!(await replaces())) return undefined;
-      await api.ask(path, { method: "PUT", body });
+      await api.call("PUT /prompts/{id}", { path, body });
     }
-    await ask();
     return name;
   }
   async function play(name: string) {
-    player.src = URL.createObjectURL(await api.file(`${PATH}/${encodeURIComponent(name)}`));
+    player.src = URL.createObjectURL(await api.download("GET /prompts/{id}", { path: { id: name } }));
     await player.play();
   }
-  return { prompts, upload, play: (name: string) => void tries(play(name)), remove: (name: string) => void tries(api.ask(`${PATH}/${encodeURIComponent(name)}`, { method: "DELETE" }).then(ask)) };
+  return { prompts, error, upload, play: (name: string) => void run(() => play(name)), remove: (id: string) => void run((call) => call("DELETE /prompts/{id}", { path: { id } })) };
 }
 
 /** Brings a sound from a file or the microphone. */
 function Bring({ upload, prompts, done }: { upload: (sound: Blob, called: string) => Promise<string | undefined>; prompts: Prompt[]; done: (name: string) => void }) {
   const { t } = useText();
-  const tries = useTries();
+  const { run, isBusy } = useWrite();
   const [recorder, setRecorder] = useState<MediaRecorder>();
   useEffect(() => () => recorder?.stream.getTracks().forEach((track) => track.stop()), [recorder]);
-  const bring = (sound: Blob, called: string) => void tries(upload(sound, called).then((name) => name && done(name)));
+  const bring = (sound: Blob, called: string) => void run(() => upload(sound, called).then((name) => name && done(name)));
 
   async function record() {
     const stream = await navigator.mediaDevices.getUserMedia({ audio: true });
@@ -88,10 +79,10 @@ function Bring({ upload, prompts, done }: { upload: (sound: Blob, called: string
         bring(file, file.name);
         return false;
       }}>
-        <Button>{t("upload")}</Button>
+        <Button loading={isBusy}>{t("upload")}</Button>
       </Upload>
       {/* Browsers give pages a microphone over HTTPS only. */}
-      {navigator.mediaDevices && <Button danger={recorder !== undefined} onClick={() => (recorder ? stop() : void tries(record()))}>{t(recorder ? "stopRecording" : "record")}</Button>}
+      {navigator.mediaDevices && <Button danger={recorder !== undefined} onClick={() => (recorder ? stop() : void run(record))}>{t(recorder ? "stopRecording" : "record")}</Button>}
     </span>
   );
 }
@@ -114,20 +105,21 @@ export function Sound({ label, value, change, isOptional = false }: { label: str
 
 export function Sounds() {
   const { t } = useText();
-  const { prompts, upload, play, remove } = useSounds();
+  const { prompts, error, upload, play, remove } = useSounds();
+  const name = useNames();
   const bring = <Bring upload={upload} prompts={prompts} done={play} />;
   return (<>
     <Head title={t("sounds")}>{prompts.length > 0 && bring}</Head>
     <Sheet data-testid="sounds">
       {prompts.length === 0 ? (
-        <Vacant title={t("vacant")} hint={t("soundsHint")}>{bring}</Vacant>
+        <Vacant title={t("vacant")} hint={error ?? t("soundsHint")}>{bring}</Vacant>
       ) : (
         <Table<Prompt>
           size="small" rowKey="name" dataSource={prompts} pagination={{ pageSize: 50, hideOnSinglePage: true }} scroll={{ x: "max-content" }}
           columns={[
             { title: t("name"), dataIndex: "name" },
             { title: t("time"), render: (_, { at }) => <When at={at} /> },
-            { title: t("user"), dataIndex: "by" },
+            { title: t("user"), render: (_, { by }) => name("person", by) },
             { title: "", key: "actions", render: (_, { name }) => (
               <span className="row">
                 <Button size="small" aria-label={`${t("play")} ${name}`} onClick={() => play(name)}>{t("play")}</Button>

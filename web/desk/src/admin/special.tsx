@@ -5,12 +5,13 @@ import { useRef, useState, type ComponentType, type ReactNode } from "react";
 
 import { useText } from "../context";
 import { HOME } from "../home";
-import { Accent, Country, Logo, Modules, RecordRetention } from "./centre-fields";
+import { Accent, Country, Logo, Modules, Period, RecordRetention } from "./centre-fields";
 import { MEMBERS } from "./changes";
 import { List } from "./controls";
 import { TOGETHER } from "./layout";
 import { useCatalog } from "./objects";
 import { PROVIDERS } from "./providers";
+import { Exceptions, OtherTowns, Pattern } from "./rewrite-fields";
 import { Answer, MenuOptions, WhenClosed } from "./routing-fields";
 import { Sound } from "./sounds";
 import type { Entry } from "./types";
@@ -111,12 +112,16 @@ export const SPECIAL: Record<string, ComponentType<Special>> = {
   "menu.options": MenuOptions,
   "centre.numbering": Country,
   "centre.records": RecordRetention,
+  "retention.keep_days": Period,
   "centre.logo": Logo,
   "centre.colour": Accent,
   "+modules": Modules,
   "centre.time_zone": ({ label, entry, set }) => <ZoneSelect isOptional label={label} value={entry["time_zone"] as string | undefined} change={(time_zone) => set({ time_zone })} />,
   "queue.music": ({ label, entry, set }) => <Sound isOptional label={label} value={String(entry["music"] ?? "")} change={(music) => set({ music })} />,
   "+provider": Provider,
+  "+towns": OtherTowns,
+  "rewrite.pattern": Pattern,
+  "rewrite.except": Exceptions,
   "+kind": Kind,
   "+entrance": Entrance,
   "+days": ({ label, entry, set }) => <Year hours={entry["hours"]} label={label} closed={entry["closed"]} special={entry["special"]} change={set} />,

@@ -2,10 +2,10 @@
 
 import { createContext, type ReactNode, useContext } from "react";
 
-import { type List, useList } from "../lines/list";
-import { type Channel, ChannelStatus, Stale, type Trunk, TrunkStatus } from "../lines/status";
+import { type Channel, ChannelStatus, STATUS_POLL, Stale, type Trunk, TrunkStatus } from "../lines/status";
+import { useRead } from "../read";
 
-const StatusList = createContext<List<Trunk | Channel> | undefined>(undefined);
+const StatusList = createContext<(Trunk | Channel)[] | undefined>(undefined);
 
 export const hasStatus = (section: string): boolean => section === "trunk" || section === "channel";
 
@@ -21,22 +21,17 @@ export function Statuses({ section, children }: { section: string; children: Rea
 }
 
 function Fetched({ section, children }: { section: string; children: ReactNode }): ReactNode {
-  const list = useList<Trunk | Channel>(`/api/v1/${section}s`);
+  const { answer, error } = useRead(section === "trunk" ? "GET /trunks" : "GET /channels", {}, STATUS_POLL);
   return (
-    <StatusList value={list}>
-      {list.isStale && <Stale />}
+    <StatusList value={answer?.items}>
+      {error && <Stale />}
       {children}
     </StatusList>
   );
 }
 
 export function EntryStatus({ id }: { id: string }): ReactNode {
-  const list = useContext(StatusList);
-  const found = list?.items?.find((one) => ("id" in one ? one.id : one.name) === id);
-  if (!list || !found) return null;
-  return "id" in found ? (
-    <ChannelStatus channel={found} refresh={list.refresh} />
-  ) : (
-    <TrunkStatus trunk={found} refresh={list.refresh} />
-  );
+  const found = useContext(StatusList)?.find((one) => ("id" in one ? one.id : one.name) === id);
+  if (!found) return null;
+  return "id" in found ? <ChannelStatus channel={found} /> : <TrunkStatus trunk={found} />;
 }

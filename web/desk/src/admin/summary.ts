@@ -1,13 +1,12 @@
 // The differences between two whole configurations, in words. Pure.
 
 import type { Http } from "tandem-client";
-
+import { withoutSecrets } from "../drafts";
 import { type Key, type Language, say } from "../text";
 import { changeLine } from "./describe";
 import { called, type Entries, listOf, nameKey } from "./entries";
 import { type Catalog, LISTS, SINGLES } from "./objects";
 import type { Entry, FlowFile } from "./types";
-import { withoutSecrets } from "./unsaved";
 import { changedKeys, listIn } from "./values";
 import { word } from "./words";
 

@@ -4,12 +4,14 @@ import type { ReactElement } from "react";
 
 import { useText } from "../context";
 import { difference } from "./difference";
+import { useCatalog } from "./objects";
 import type { Texts } from "./types";
 
 export function TextDifference({ before, after }: { before: Texts; after: Texts }): ReactElement {
   const { t } = useText();
+  const catalog = useCatalog();
   const flows = Object.keys({ ...before.flows, ...after.flows }).map((id) => [
-    `${t("flow")} ${id}`,
+    `${t("flow")} ${catalog.title("flow", id)}`,
     before.flows[id],
     after.flows[id],
   ]);

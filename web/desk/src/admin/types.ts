@@ -16,6 +16,8 @@ export interface Texts {
 export interface Fault extends Explained {
   kind?: string | null;
   id?: string | null;
+  /** Of something that is no object, such as a campaign. */
+  name?: string | null;
   key?: string | null;
   flow?: string | null;
   line?: number | null;

@@ -1,18 +1,17 @@
 // What refers to an object.
 
 import type { ReactElement } from "react";
-
 import { linkTo } from "../address";
 import { useText } from "../context";
 import { Hint, Sheet } from "../parts";
-import { useRoute } from "../routes";
+import { useRead } from "../read";
 import { storedKind, useCatalog, WHOLE } from "./objects";
 import { word } from "./words";
 
 export function Uses({ kind, id }: { kind: string; id: string }): ReactElement {
   const { t, language } = useText();
   const catalog = useCatalog();
-  const { answer, error } = useRoute("GET /configuration/objects/{kind}/{id}/uses", {
+  const { answer, error } = useRead("GET /configuration/objects/{kind}/{id}/uses", {
     path: { kind: storedKind(kind), id },
   });
   const groups = new Map<string, Map<string, string>>();
@@ -20,9 +19,9 @@ export function Uses({ kind, id }: { kind: string; id: string }): ReactElement {
     const group = word(language, `section:${catalog.formKind(use.kind, use.id)}`);
     const elsewhere: Record<string, string> = {
       campaign: linkTo.campaign(use.id),
-      inbox_rule: `#/inbox/settings?rule=${use.id}`,
+      inbox_rule: `#/admin/inbox?rule=${use.id}`,
     };
-    const name = use.id === WHOLE ? group : (use.name ?? catalog.title(use.kind, use.id));
+    const name = use.id === WHOLE ? group : (use.kind in elsewhere && use.name) || catalog.title(use.kind, use.id);
     groups.set(
       group,
       (groups.get(group) ?? new Map()).set(elsewhere[use.kind] ?? catalog.link(use.kind, use.id), name),

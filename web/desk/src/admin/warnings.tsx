@@ -6,14 +6,15 @@ import { useText } from "../context";
 import { errorText } from "../errors";
 import { manualUrl } from "../manual/topics";
 import { Hint, Mark, Sheet } from "../parts";
-import { useRoute } from "../routes";
+import { useRead } from "../read";
 
+/** A node also learns of a weak password when somebody signs in with it. */
 const POLL = { everyMs: 10_000 };
 
 /** With a section, only the warnings that name it. */
 export function ConfigurationWarnings({ section }: { section?: string }): ReactElement | null {
   const { t, language } = useText();
-  const { answer, error } = useRoute("GET /configuration/warnings", {}, POLL);
+  const { answer, error } = useRead("GET /configuration/warnings", {}, POLL);
   const warnings = (answer?.items ?? []).filter((warning) => !section || warning.message.startsWith(`[[${section}]]`));
   if (!error && warnings.length === 0) return null;
   return (

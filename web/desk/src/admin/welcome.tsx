@@ -3,23 +3,25 @@
 import { Alert, Button, Radio } from "antd";
 import { type ReactElement, useState } from "react";
 import { Navigate } from "react-router";
-
 import { useFilters } from "../address";
 import { loadBranding } from "../branding";
 import { useDesk, useText } from "../context";
 import { type Explained, errorText, sentence } from "../errors";
+import { FormNotice, useForm } from "../form";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { Head, Hint, Sheet } from "../parts";
-import { useCall, useRoute } from "../routes";
+import { useRead } from "../read";
+import { Cancelled } from "../refused";
+import type { Call } from "../routes";
 import { numberingOf } from "./countries";
 import { Fields, Row } from "./field";
 import { firstRun, hasOnlySamples } from "./first-run";
 import { HttpsSetup } from "./https/setup";
 import { useCatalog } from "./objects";
-import { useSave, useTries } from "./save";
+import { useSave } from "./save";
 import { useSchema } from "./schema";
 import type { Entry } from "./types";
-import { useUnsaved } from "./unsaved";
 
 const ASKED = ["name", "language", "numbering", "time_zone"];
 const INSTALL_TIMEOUT_MS = 300_000;
@@ -65,53 +67,50 @@ export default function Welcome(): ReactElement {
 
 function Basics({ done }: { done: (left: Explained[]) => void }): ReactElement {
   const { t, language, setLanguage } = useText();
-  const [{ api }, catalog, schema, call, tries, { save }] = [
+  const [{ api }, catalog, schema, name, { save }] = [
     useDesk(),
     useCatalog(),
     useSchema("centre"),
-    useCall(),
-    useTries(),
+    useNames(),
     useSave(),
   ];
-  const solutions = useRoute("GET /solutions", {});
+  const solutions = useRead("GET /solutions", {});
   const time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const [typed, setTyped] = useUnsaved<Entry>("welcome");
-  const centre: Entry = typed ?? {
+  const saved: Entry = {
     language,
     time_zone,
     ...(time_zone === "Asia/Shanghai" && { numbering: numberingOf("CN") }),
     ...catalog.centre,
   };
+  const form = useForm({ name: "admin.welcome", saved, outlivesTab: true });
+  const centre = form.value;
   const isFresh = hasOnlySamples(catalog);
   const [start, setStart] = useState(isFresh ? "empty" : "keep");
-  const [state, setState] = useState<"new" | "tried" | "busy">("new");
+  const [isTried, setTried] = useState(false);
   const empty = ASKED.filter((key) => !centre[key]);
 
   function change(next: Entry): void {
     if (next["language"] !== centre["language"]) setLanguage(next["language"] === "zh" ? "zh" : "en");
-    setTyped(next);
+    form.set(next);
   }
-  async function install(): Promise<void> {
+  async function install(_: Entry, call: Call): Promise<void> {
+    setTried(true);
     if (empty.length > 0 || !(await save((now) => firstRun(now, centre, start === "keep"), { isConfirmed: true })))
-      return;
+      throw new Cancelled();
     const isSolution = start !== "empty" && start !== "keep";
     const left = isSolution
-      ? (await call("POST /solutions/{id}/install", { path: { id: start } }, INSTALL_TIMEOUT_MS)).left
+      ? (await call("POST /solutions/{id}/install", { path: { id: start } }, { timeoutMs: INSTALL_TIMEOUT_MS })).left
       : [];
     await loadBranding(api);
-    setTyped(undefined);
     done(left);
-  }
-  async function submit(): Promise<void> {
-    setState("busy");
-    await tries(install());
-    setState("tried");
   }
   const starts = [
     ...(isFresh ? [["empty", t("welcomeEmpty"), t("welcomeEmptyHint")]] : []),
-    ...(solutions.answer?.items ?? []).map((one) =>
-      language === "zh" ? [one.id, one.name_zh, one.summary_zh] : [one.id, one.name, one.summary],
-    ),
+    ...(solutions.answer?.items ?? []).map((one) => [
+      one.id,
+      name.of(one),
+      name.of({ name: one.summary, name_zh: one.summary_zh }),
+    ]),
     ["keep", t("welcomeKeep"), t(isFresh ? "welcomeKeepHint" : "welcomeKeepOwn")],
   ];
   return (
@@ -124,7 +123,7 @@ function Basics({ done }: { done: (left: Explained[]) => void }): ReactElement {
           value={centre}
           change={change}
           missing={ASKED}
-          faults={Object.fromEntries(state === "new" ? [] : empty.map((key) => [key, [t("isNeeded")]]))}
+          faults={Object.fromEntries(isTried ? empty.map((key) => [key, [t("isNeeded")]]) : [])}
         />
         <Row label={t("welcomeStart")}>
           <Wrong error={solutions.error} />
@@ -139,7 +138,14 @@ function Basics({ done }: { done: (left: Explained[]) => void }): ReactElement {
             </div>
           </Radio.Group>
         </Row>
-        <Button className="admin-continue" type="primary" size="large" loading={state === "busy"} onClick={submit}>
+        <FormNotice form={form} />
+        <Button
+          className="admin-continue"
+          type="primary"
+          size="large"
+          loading={form.isBusy}
+          onClick={() => form.submit(install)}
+        >
           {t("welcomeContinue")}
         </Button>
       </div>

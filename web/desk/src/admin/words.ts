@@ -10,13 +10,13 @@ import { OF_ADAPTERS } from "./adapters";
 const WORDS: Record<string, [string, string]> = {
   ...Object.fromEntries(Object.entries(VERBS).flatMap(([verb, pair]) => [[`=${verb}`, pair], [`verb.=${verb}`, pair]])),
   "section:number": ["Numbers", "号码"], "section:screen": ["Blocked callers", "黑白名单"], "section:queue": ["Queues", "队列"],
-  "section:agent": ["People", "人员"], "section:agent_range": ["Bulk agents", "批量坐席"], "section:trunk": ["Trunks", "外线中继"],
+  "section:agent": ["People", "人员"], "section:agent_range": ["Numbered agents", "编号坐席"], "section:inbox": ["Inbox settings", "会话设置"], "section:trunk": ["Trunks", "外线中继"],
   "section:service": ["External services", "外部服务"], "section:class": ["Caller segments", "来电分类"], "section:calendar": ["Business hours", "营业时间"],
   "section:phone": ["Shared phones", "公用话机"], "section:retention": ["Recording retention", "录音保留"], "section:reasons": ["Not-ready reasons", "示忙原因"],
   // One of them.
   "one:queue": ["queue", "队列"], "one:agent": ["person", "人员"], "one:number": ["number", "号码"], "one:calendar": ["business hours", "营业时间"],
   "one:trunk": ["trunk", "外线中继"], "one:screen": ["caller", "主叫"], "one:class": ["caller segment", "来电分类"], "one:phone": ["phone", "话机"],
-  "one:retention": ["rule", "规则"], "one:service": ["external service", "外部服务"], "one:agent_range": ["bulk agents", "批量坐席"],
+  "one:retention": ["rule", "规则"], "one:service": ["external service", "外部服务"],
 
   // What several fields are folded under.
   "group:agents": ["Routing and ringing", "分配与振铃"], "group:waiting": ["While callers wait", "等待期间"],
@@ -75,7 +75,12 @@ const WORDS: Record<string, [string, string]> = {
   "trunk.headers_in": ["Headers into variables", "头域存入变量"], "trunk.headers_out": ["Variables into headers", "变量写入头域"],
   "group:forwarding": ["Forwarding and voicemail", "呼叫转移与语音信箱"], "group:voicemail": ["Voicemail", "语音留言"],
   "agent.forward_busy": ["When busy", "遇忙转到"], "agent.forward_no_answer": ["When there is no answer", "无应答转到"], "agent.forward_signed_out": ["When signed out", "未登录转到"],
-  "agent.voicemail": ["Personal voicemail", "个人语音信箱"], "agent.voicemail_by_email": ["Send voicemail by email", "留言发送到邮箱"], "agent.mobile": ["Mobile number", "手机号码"],
+  "agent.voicemail": ["Personal voicemail", "个人语音信箱"], "agent.voicemail_by_email": ["Send voicemail by email", "留言发送到邮箱"], "agent.mobile": ["Mobile number (only phone)", "手机号码（代替话机）"],
+  follow_me: ["Also ring this mobile", "随行手机"], follow_me_after_phone: ["Ring the mobile after the phone", "话机无应答后再呼叫手机"],
+  emergency_caller_id: ["Emergency caller ID", "紧急呼叫外显号码"], emergency_caller_ids: ["Emergency caller IDs of sites", "各站点的紧急呼叫外显号码"],
+  "group:rewriting": ["Number rewriting", "号码变换"], "trunk.rewrite": ["Rewrite rules", "变换规则"], "trunk.+towns": ["0 before non-local mobiles (China)", "外地手机加拨 0"],
+  "rewrite.pattern": ["Number pattern", "号码模式"], "rewrite.except": ["Except numbers that begin with", "例外号段"], "rewrite.strip": ["Characters to remove", "删除位数"],
+  "rewrite.add": ["Add in front", "添加前缀"], "rewrite.continues": ["Continue with the next rules", "继续匹配后续规则"],
   "queue.music": ["Hold music", "等待音乐"], "queue.voicemail_email": ["Send voicemail to", "留言发送到"],
   "group:encryption": ["Encryption", "加密"],
   srtp: ["Encrypt audio (SRTP)", "加密语音（SRTP）"], "srtp.=required": ["Required", "必须"], "srtp.=optional": ["If possible", "尽量"], "srtp.=off": ["Off", "关闭"],

@@ -5,22 +5,28 @@ import { useEffect } from "react";
 
 import { failureCodes, failureHint } from "../calls/outcome";
 import { useFloor, useText } from "../context";
+import type { Floor } from "../floor";
 import { keyOf } from "../text";
 
 const NOTICE_SECONDS = 8;
+
+function explain({ to: number, failure }: NonNullable<Floor["failed"]>, t: ReturnType<typeof useText>["t"]) {
+  if (!failure) return { title: t("ownPhoneFailed", { number }), hint: t("ownPhoneAdvice") };
+  const hint = failureHint(failure);
+  return { title: t("dialFailed", { number, reason: t(keyOf("f", failure.reason)) }), hint: hint && t(hint) };
+}
 
 /** On the agent's page, until the next call. */
 export function DialFailed() {
   const { failed } = useFloor();
   const { t } = useText();
   if (!failed) return null;
-  const { to, failure } = failed;
-  const hint = failureHint(failure);
+  const { title, hint } = explain(failed, t);
   return (
     <section className="sheet" role="alert" data-testid="dial-failed">
-      <h2>{t("dialFailed", { number: to, reason: t(keyOf("f", failure.reason)) })}</h2>
-      {hint && <div>{t(hint)}</div>}
-      <span className="soft">{failureCodes(failure)}</span>
+      <h2>{title}</h2>
+      {hint && <div>{hint}</div>}
+      {failed.failure && <span className="soft">{failureCodes(failed.failure)}</span>}
     </section>
   );
 }
@@ -32,7 +38,7 @@ export function useDialFailedNotice() {
   const { message } = App.useApp();
   useEffect(() => {
     if (!failed || document.querySelector("[data-testid=dial-failed]")) return;
-    const hint = failureHint(failed.failure);
-    void message.warning(<>{t("dialFailed", { number: failed.to, reason: t(keyOf("f", failed.failure.reason)) })}{hint && <div>{t(hint)}</div>}</>, NOTICE_SECONDS);
+    const { title, hint } = explain(failed, t);
+    void message.warning(<>{title}{hint && <div>{hint}</div>}</>, NOTICE_SECONDS);
   }, [failed]);
 }

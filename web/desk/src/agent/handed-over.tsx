@@ -4,24 +4,23 @@ import type { ReactNode } from "react";
 
 import { useDesk, useText } from "../context";
 import type { Call } from "../floor";
-import { nameIn } from "../house";
-import { useShown } from "../shown";
+import { useNames } from "../names";
 
 export function HandedOver({ call }: { call: Call }): ReactNode {
   const { t } = useText();
-  const { directory, person } = useDesk();
-  const house = useShown(directory.house);
+  const { person } = useDesk();
+  const name = useNames();
   const { handover_note: note, handover_by: by = "", cut_off_from: lost } = call.variables;
   return (
     <>
       {lost && (
         <p className="note-of">
-          <b>{lost === person.agent ? t("cutOffFromYou") : t("cutOffFrom", { who: nameIn(house, lost) })}</b>
+          <b>{lost === person.agent ? t("cutOffFromYou") : t("cutOffFrom", { who: name("person", lost) })}</b>
         </p>
       )}
       {note && (
         <p className="note-of">
-          <b>{t("handedOver", { who: nameIn(house, by) })}</b> <bdi>{note}</bdi>
+          <b>{t("handedOver", { who: name("person", by) })}</b> <bdi>{note}</bdi>
         </p>
       )}
     </>

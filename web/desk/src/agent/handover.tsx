@@ -3,15 +3,15 @@
 import { Input } from "antd";
 
 import { useCommand, useText } from "../context";
-import { useKept } from "../kept";
+import { useForm } from "../form";
 import { isTooLong } from "../notes";
 
 /** It is sent when the box is left, and so before the transfer that is clicked next. */
 export function Handover({ call }: { call: string }) {
   const { t } = useText();
   const does = useCommand();
-  const [note, setNote] = useKept(`handover.${call}`);
-  const [sent, setSent] = useKept(`handover.${call}.sent`);
+  const { value: note, set: setNote } = useForm({ name: `handover.${call}`, saved: "" });
+  const { value: sent, set: setSent } = useForm({ name: `handover.${call}.sent`, saved: "" });
   const send = () => {
     if (note !== sent) void does({ do: "leave-note", call, note }).then((isDone) => isDone && setSent(note));
   };

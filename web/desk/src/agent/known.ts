@@ -3,9 +3,8 @@
 import { useEffect } from "react";
 import type { KnownCaller } from "tandem-client";
 
-import { useDesk } from "../context";
-import { callCustomerPath } from "../customers/links";
 import type { Call } from "../floor";
+import { useRead } from "../read";
 import { Shown, useShown } from "../shown";
 
 /** By call: the present one, and the one before, whose notes stay on the screen while the next rings. */
@@ -19,18 +18,10 @@ export function useKnown(call: Call | undefined): [KnownCaller | undefined, (kno
   return [useShown(callers).find(([id]) => id === call?.id)?.[1], (known) => call && learnCaller(call.id, known)];
 }
 
-/** The phone bar looks the caller up for all pages, unless the offer has `told` who it is. */
+/** The phone bar looks the caller up for all pages. Until the answer comes, what the offer has `told` counts. */
 export function useCallerLookup(call: Call | undefined, told: KnownCaller | undefined): void {
-  const { api } = useDesk();
   const id = call?.id;
-
-  useEffect(() => {
-    // A call that comes back may have been linked to somebody else meanwhile.
-    if (id && told) return learnCaller(id, told);
-    if (!id || callers.get().some(([known]) => known === id)) return;
-    api.ask<KnownCaller>(callCustomerPath(id)).then(
-      (known) => learnCaller(id, known),
-      () => undefined, // The call can be served without.
-    );
-  }, [api, told, id]);
+  // The call can be served without.
+  const known = useRead("GET /calls/{id}/customer", id ? { path: { id } } : undefined).answer ?? told;
+  useEffect(() => void (id && known && learnCaller(id, known)), [known, id]);
 }

@@ -8,7 +8,7 @@ import { campaignWork, useIsCampaignCall, useOpenedCallback } from "../campaigns
 import { useFloor, useText } from "../context";
 import { useShown } from "../desk";
 import { heldConversations } from "../inbox/held";
-import { ownCall } from "../floor";
+import { can, ownCall } from "../floor";
 import { Head, Sheet, Vacant } from "../parts";
 import { Guarded, preloaded } from "../frame/guarded";
 import "./agent.css";
@@ -36,7 +36,7 @@ export default function AgentPage() {
   const { t } = useText();
   const call = ownCall(floor);
   const offered = floor.offer && floor.calls[floor.offer.call];
-  const listens = call?.supervisedBy?.agent === floor.me;
+  const listens = call?.own?.part === "supervisor";
   const about = offered ?? call ?? floor.last?.call;
   const [known, learn] = useKnown(about);
   // What is being written stays while the next call rings.
@@ -71,9 +71,8 @@ export default function AgentPage() {
         </div>
         <div className="stack">
           <div ref={setSide} style={{ display: "contents" }} />
-          {about && <Customer key={about.id} call={about} known={known} learn={learn} />}
-          {about && hasKnowledge && <Guarded><Knowledge key={about.id} call={about} /></Guarded>}
-          <Team call={call && !offered && !call.consultation && !listens ? call.id : undefined} isFree={!call && !offered} />
+          {about && <Customer key={about.id} call={about} known={known} learn={learn}>{hasKnowledge && <Guarded><Knowledge call={about} /></Guarded>}</Customer>}
+          <Team call={can(call, "consult") ? call?.id : undefined} isFree={!call && !offered} />
           <Queues />
         </div>
       </div>

@@ -2,23 +2,22 @@
 
 import { linkTo } from "../address";
 import { campaignWork, itemOfCall } from "../campaigns/agent/work";
-import { useDesk, useText } from "../context";
+import { useText } from "../context";
 import { useShown } from "../desk";
 import { customerOf, type Call } from "../floor";
-import { nameIn } from "../house";
+import { useNames } from "../names";
 import { useKnown } from "./known";
 
 /** The other party's name, if it is known, their number, and their customer page. */
 export function useParty(call: Call): { name: string | undefined; number: string; href: string | undefined } {
   const [known] = useKnown(call);
-  const desk = useDesk();
   const { t } = useText();
-  const house = useShown(desk.directory.house);
+  const nameOf = useNames();
   const { name: told, number } = customerOf(call);
   const shown = number === "" || number === "anonymous" ? t("hidden") : number;
   const lead = itemOfCall(useShown(campaignWork), call.id)?.lead.name || undefined;
   const outside = known?.customer?.name ?? lead ?? told;
-  const inside = outside ?? nameIn(house, number);
+  const inside = outside ?? nameOf("number", number);
   const name = outside ?? (inside === number ? undefined : inside);
   return { name, number: shown, href: known?.customer ? linkTo.customer(known.customer.id) : undefined };
 }

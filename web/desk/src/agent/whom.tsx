@@ -2,14 +2,15 @@
 
 import { AutoComplete } from "antd";
 import { useEffect, useState, type ReactNode } from "react";
-import type { CustomerView } from "tandem-client";
 
+import { partyOf } from "../calls/outcome";
 import { useSearch } from "../colleagues";
 import { useDesk, useText } from "../context";
-import { isTelephoneNumber, meant, type Colleague, type HouseNumber } from "../house";
-import { useKept } from "../kept";
+import { asCustomer } from "../dial-string";
+import { useForm } from "../form";
+import { isTelephoneNumber, meant } from "../house";
 import { Mark, STATES } from "../parts";
-import type { Cdr, Page } from "../records";
+import { useRead } from "../read";
 import { keyOf } from "../text";
 import "./agent.css";
 
@@ -23,25 +24,39 @@ interface Offered {
   value: string;
   name: string;
   says: ReactNode;
+  /** It has no trunk prefix, unlike a number that staff have dialled. */
+  isCustomer?: boolean;
 }
 
 /** It gets the number or the name that the cluster knows. */
 type Act = (to: string, empty: () => void) => void;
 
-/** `name`: under which the text is kept. `act` is for the Enter key, and `children` may `submit` the text to other actions. */
-export function Whom({ name, act, children }: { name: string; act: Act; children: (submit: (act: Act) => void, isEmpty: boolean) => ReactNode }) {
+interface WhomProps {
+  /** Under which the text is kept. */
+  name: string;
+  /** For the Enter key. */
+  act: Act;
+  /** Also offers colleagues who are signed out, once something is typed. */
+  findsAbsent?: boolean;
+  /** They may `submit` the text to other actions. */
+  children: (submit: (act: Act) => void, isEmpty: boolean, isColleague: boolean) => ReactNode;
+}
+
+export function Whom({ name, act, findsAbsent = false, children }: WhomProps) {
   const desk = useDesk();
   const { t } = useText();
-  const [typed, setTyped] = useKept(name);
-  const team = useSearch<Colleague>("team", typed, "&signed_in=true");
-  const numbers = useSearch<HouseNumber>("numbers", typed);
+  const { value: typed, set: setTyped } = useForm({ name, saved: "" });
+  const { value: customer, set: setCustomer } = useForm({ name: `${name}-customer`, saved: "" });
+  const showsAbsent = findsAbsent && typed.trim() !== "";
+  const team = useSearch("GET /team", typed, showsAbsent ? {} : { signed_in: true });
+  const numbers = useSearch("GET /numbers", typed, {});
   const house = { team: team.items, numbers: numbers.items };
   const outside = useCustomers(typed);
-  const [recent, lookAtRecent] = useRecent();
+  const recent = useRecent();
 
   const inside: Offered[] = [
     ...house.team
-      .filter(({ agent, state }) => agent !== desk.person.agent && state !== "logged-out")
+      .filter(({ agent, state }) => agent !== desk.person.agent && (showsAbsent || state !== "logged-out"))
       .map(({ agent, name, state }) => ({ value: agent, name, says: <Mark tone={STATES[state]}>{t(keyOf("s", state))}</Mark> })),
     ...house.numbers
       .filter(({ name }) => name)
@@ -51,30 +66,27 @@ export function Whom({ name, act, children }: { name: string; act: Act; children
   const fits = ({ value, name }: Offered) => `${value} ${name}`.toLowerCase().includes(like);
   const known = new Set([...inside, ...outside].map(({ value }) => value));
   const fitting = [...inside.filter(fits), ...outside, ...recent.filter((one) => fits(one) && !known.has(one.value))].slice(0, OFFERED);
-  const submit = (act: Act) => void desk.directory.resolve(typed, house).then((to) => to && act(to, () => setTyped("")));
+  const submit = (act: Act) => void desk.directory.resolve(typed, house).then((to) => to && act(to === customer ? asCustomer(to) : to, () => setTyped("")));
+  const person = meant(house, typed);
   return (
     <div className="whom-box">
       <AutoComplete
-        autoFocus popupMatchSelectWidth={300} aria-label={t("transferTo")} placeholder={t("transferTo")} value={typed} onChange={(text: string) => setTyped(text ?? "")} defaultActiveFirstOption={false} allowClear
-        onFocus={() => (team.again(), numbers.again(), void lookAtRecent())} onInputKeyDown={(event) => event.key === "Enter" && !event.nativeEvent.isComposing && (!event.currentTarget.getAttribute("aria-activedescendant") || (fitting.length === 1 && fitting[0]?.value === typed)) && submit(act)}
+        autoFocus popupMatchSelectWidth={300} aria-label={t("transferTo")} placeholder={t("transferTo")} value={typed} onChange={(text: string) => setTyped(text ?? "")} onSelect={(text: string) => setCustomer(fitting.some(({ value, isCustomer }) => isCustomer && value === text) ? text : "")} defaultActiveFirstOption={false} allowClear
+        onFocus={() => (team.again(), numbers.again())} onInputKeyDown={(event) => event.key === "Enter" && !event.nativeEvent.isComposing && (!event.currentTarget.getAttribute("aria-activedescendant") || (fitting.length === 1 && fitting[0]?.value === typed)) && submit(act)}
         options={fitting.map(({ value, name, says }) => ({ value, label: <span className="desk-option"><span>{name}</span>{says}</span> }))}
       />
-      {children(submit, !typed.trim())}
+      {children(submit, !typed.trim(), house.team.some(({ agent }) => agent === person))}
     </div>
   );
 }
 
 /** With whom one has talked last. */
-function useRecent(): [Offered[], () => Promise<void>] {
-  const { api, person } = useDesk();
+function useRecent(): Offered[] {
   const { t } = useText();
-  const [recent, setRecent] = useState<Offered[]>([]);
-  const look = () => api.ask<Page<Cdr>>(`/api/v1/cdrs?limit=20&agent=${encodeURIComponent(person.agent)}`).then(({ items }) => {
-    const callers = items.map(({ direction, from, to }) => (direction === "inbound" ? from : { number: to }));
-    const numbers = new Map(callers.filter(({ number }) => /\d/.test(number)).map(({ number, name }) => [number, name ?? number]));
-    setRecent([...numbers].map(([value, name]) => ({ value, name, says: name === value ? t("recently") : value })));
-  }, () => undefined);
-  return [recent, look];
+  const items = useRead("GET /cdrs", { query: { limit: 20, agent: useDesk().person.agent } }).answer?.items ?? [];
+  const inbound = new Set(items.filter(({ direction }) => direction === "inbound").map(({ from }) => from.number));
+  const numbers = new Map(items.map(partyOf).filter(({ number }) => /\d/.test(number)).map(({ number, name }) => [number, name ?? number]));
+  return [...numbers].map(([value, name]) => ({ value, name, says: name === value ? t("recently") : value, isCustomer: inbound.has(value) }));
 }
 
 /** People outside with such a name. */
@@ -86,8 +98,8 @@ function useCustomers(typed: string): Offered[] {
     setFound([]);
     if (!/\p{L}{2}/u.test(text)) return;
     const timer = setTimeout(() => {
-      api.ask<Page<CustomerView>>(`/api/v1/customers?limit=5&q=${encodeURIComponent(text)}`).then(({ items }) => {
-        const phones = items.flatMap(({ name, contacts }) => contacts.filter(({ channel }) => channel === "phone").map(({ address }) => ({ value: address, name, says: address })));
+      api.call("GET /customers", { query: { limit: 5, q: text } }).then(({ items }) => {
+        const phones = items.flatMap(({ name, contacts }) => contacts.filter(({ channel }) => channel === "phone").map(({ address }) => ({ value: address, name, says: address, isCustomer: true })));
         setFound(phones);
       }, () => undefined);
     }, PAUSE_MS);

@@ -3,17 +3,18 @@
 import { App, Button, Dropdown } from "antd";
 import type { ReactNode } from "react";
 import { useLocation } from "react-router";
+import type { CallAction, OtherParty, OwnView } from "tandem-client";
 
 import { useIsCampaignCall } from "../campaigns/agent/work";
 import { useCommand, useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { IS_EMBEDDED } from "../embed/place";
-import type { Call } from "../floor";
+import { type Call, can } from "../floor";
 import { preloaded } from "../frame/guarded";
-import { nameIn } from "../house";
+import { useNames } from "../names";
 import { Mark, Since } from "../parts";
-import { useShown } from "../shown";
 import { keyOf } from "../text";
+import { consultationText } from "./consultation";
 import { IconButton, inBar, Panel } from "./controls";
 import { Party } from "./party";
 import { useShortcuts } from "./shortcuts";
@@ -21,59 +22,85 @@ import { useShortcuts } from "./shortcuts";
 const TransferPanel = preloaded(() => import("./transfer-panel"));
 const CallNotes = preloaded(() => import("../agent/wrap-up").then((module) => ({ default: module.CallNotes })));
 
-export function ActiveCall({ call }: { call: Call }): ReactNode {
+const RECORDING = { on: "recording", paused: "recordingPaused", consultation: "recordingRests" } as const;
+const CUSTOMER = { "on-hold": "customerOnHold", holding: "customerHolds", left: "customerLeft" } as const;
+
+/** The node says which commands are possible. The others keep their places, disabled. */
+export function ActiveCall({ call, own }: { call: Call; own: OwnView }): ReactNode {
   const { t } = useText();
-  const run = useCommand();
-  const hold = (): Promise<boolean> => run({ do: call.held ? "retrieve" : "hold", call: call.id });
-  const mute = (): Promise<boolean> => run({ do: call.muted ? "unmute" : "mute", call: call.id });
-  const hangUp = (): Promise<boolean> => run({ do: "hang-up", call: call.id });
+  const action = useAction(call);
+  const [resume, hangUp] = [action("retrieve"), action("hang-up")];
+  const hold = resume ?? action("hold");
+  const mute = action(own.muted ? "unmute" : "mute");
   useShortcuts({ KeyH: hold, KeyM: mute, KeyE: hangUp });
+  const isDialling = own.part === "waiting" && call.phase !== "echo" && call.phase !== "ivr";
+  const phase = isDialling ? "dialing" : call.phase;
   return (
     <div className="bar-call" data-testid="call">
       <Party call={call}>
         <Since from={call.since} />
-        {call.phase !== "bridged" && <span>{t(keyOf("p", call.phase))}</span>}
+        {phase !== "bridged" && <span>{t(keyOf("p", phase))}</span>}
         {call.queueName && <span>{call.queueName}</span>}
-        {call.muted && <Mark tone="held">{t("muted")}</Mark>}
-        {call.recording && (
-          <Mark tone={call.recordingPaused ? "held" : "talks"}>
-            {t(call.recordingPaused ? "recordingPaused" : "recording")}
-          </Mark>
+        {own.muted && <Mark tone="held">{t("muted")}</Mark>}
+        {call.recording !== "off" && (
+          <Mark tone={call.recording === "on" ? "talks" : "held"}>{t(RECORDING[call.recording])}</Mark>
         )}
+        <span aria-live="polite" data-testid="customer-state">
+          {own.customer && own.customer !== "connected" && <Mark tone="held">{t(CUSTOMER[own.customer])}</Mark>}
+        </span>
       </Party>
       <div className="bar-actions">
         <IconButton
           icon="mute"
-          label={t(call.muted ? "unmute" : "mute")}
+          label={t(own.muted ? "unmute" : "mute")}
           shortcut="M"
-          type={call.muted ? "primary" : "default"}
+          type={own.muted ? "primary" : "default"}
+          disabled={!mute}
           onClick={mute}
         />
         <IconButton
-          icon={call.held ? "resume" : "hold"}
-          label={t(call.held ? "retrieve" : "hold")}
+          icon={resume ? "resume" : "hold"}
+          label={t(resume ? "retrieve" : "hold")}
           shortcut="H"
-          type={call.held ? "primary" : "default"}
+          type={resume ? "primary" : "default"}
+          disabled={!hold}
           onClick={hold}
         />
-        <Panel icon="keypad" label={t("keypad")}>
+        <Panel icon="keypad" label={t("keypad")} disabled={!can(call, "send-keys")}>
           {() => <Keypad call={call.id} />}
         </Panel>
-        {!call.consultation && (
-          <Panel icon="transfer" label={t("transferOrConsult")} shortcut="T">
-            {(close) => <TransferPanel call={call.id} close={close} />}
+        {!own.consultation && (
+          <Panel
+            icon="transfer"
+            label={t("transferOrConsult")}
+            shortcut="T"
+            disabled={!can(call, "consult") && !can(call, "transfer")}
+          >
+            {(close) => <TransferPanel call={call} close={close} />}
           </Panel>
         )}
         <NotesPanel call={call} />
         <MoreActions call={call} />
-        <Button danger type="primary" title="Alt+E" onClick={hangUp}>
+        <Button danger type="primary" title="Alt+E" disabled={!hangUp} onClick={hangUp}>
           {t("end")}
         </Button>
       </div>
-      {call.consultation && <Consultation call={call.id} {...call.consultation} />}
-      {call.others.length > 1 && <Participants call={call} />}
+      {own.consultation && <Consultation call={call} own={own} />}
+      {own.customer === "left" && !own.consultation && own.others.length === 1 && <Remaining others={own.others} />}
+      {can(call, "drop-party") && own.others.length > 1 && <Participants call={call.id} others={own.others} />}
     </div>
   );
+}
+
+type PlainAction = Exclude<CallAction, "deflect" | "send-keys" | "consult" | "drop-party" | "transfer" | "take-over">;
+
+/** Gives the function that sends a command for this call, if the command is possible. */
+function useAction(call: Call): (action: PlainAction) => (() => void) | undefined {
+  const run = useCommand();
+  return (action) => {
+    const command = { do: action === "complete-transfer" ? "transfer" : action, call: call.id } as const;
+    return can(call, action) ? () => void run(command) : undefined;
+  };
 }
 
 /** The call's result and note, for pages other than the agent desk, which shows them itself. */
@@ -107,7 +134,7 @@ function Keypad({ call }: { call: string }): ReactNode {
 function MoreActions({ call }: { call: Call }): ReactNode {
   const desk = useDesk();
   const { t } = useText();
-  const run = useCommand();
+  const action = useAction(call);
   const { notification } = App.useApp();
 
   /** The notice stays, since the agent has to tell a colleague the slot. */
@@ -121,12 +148,12 @@ function MoreActions({ call }: { call: Call }): ReactNode {
     }
   }
 
-  const recording = {
-    key: "recording",
-    label: t(call.recordingPaused ? "resumeRecording" : "pauseRecording"),
-    onClick: () => void run({ do: call.recordingPaused ? "resume-recording" : "pause-recording", call: call.id }),
-  };
-  const items = [...(call.recording ? [recording] : []), { key: "park", label: t("park"), onClick: park }];
+  const [pause, resume] = [action("pause-recording"), action("resume-recording")];
+  const items = [
+    ...(pause ? [{ key: "recording", label: t("pauseRecording"), onClick: pause }] : []),
+    ...(resume ? [{ key: "recording", label: t("resumeRecording"), onClick: resume }] : []),
+    { key: "park", label: t("park"), disabled: !can(call, "park"), onClick: park },
+  ];
   return (
     <Dropdown trigger={["click"]} menu={{ items }} autoFocus destroyOnHidden getPopupContainer={inBar}>
       <IconButton icon="more" label={t("moreCallActions")} aria-haspopup="menu" />
@@ -134,45 +161,61 @@ function MoreActions({ call }: { call: Call }): ReactNode {
   );
 }
 
-function Consultation({ call, to, answered }: { call: string; to: string; answered: boolean }): ReactNode {
+function Consultation({ call, own }: { call: Call; own: OwnView }): ReactNode {
   const { t } = useText();
-  const run = useCommand();
-  const house = useShown(useDesk().directory.house);
-  const swap = (): Promise<boolean> => run({ do: "alternate", call });
-  useShortcuts({ KeyS: answered && swap });
+  const action = useAction(call);
+  const nameOf = useNames();
+  const [transfer, swap] = [action("complete-transfer"), action("alternate")];
+  const [conference, back] = [action("conference"), action("reconnect")];
+  useShortcuts({ KeyS: swap });
+  const { text, who } = consultationText(own);
   return (
     <div className="bar-line" data-testid="consultation">
-      <b>{t(answered ? "consulting" : "calling", { who: nameIn(house, to) || t("colleague") })}</b>
-      <Button type="primary" onClick={() => void run({ do: "transfer", call })}>
-        {t("transfer")}
-      </Button>
-      <Button disabled={!answered} title="Alt+S" onClick={swap}>
-        {t("alternate")}
-      </Button>
-      <Button disabled={!answered} onClick={() => void run({ do: "conference", call })}>
-        {t("conference")}
-      </Button>
-      <Button onClick={() => void run({ do: "reconnect", call })}>{t("reconnect")}</Button>
+      <b>{t(text, { who: nameOf("number", who) || t("colleague") })}</b>
+      {back && (
+        <>
+          <Button type="primary" disabled={!transfer} onClick={transfer}>
+            {t("transfer")}
+          </Button>
+          <Button disabled={!swap} title="Alt+S" onClick={swap}>
+            {t("alternate")}
+          </Button>
+          <Button disabled={!conference} onClick={conference}>
+            {t("conference")}
+          </Button>
+          <Button onClick={back}>{t("reconnect")}</Button>
+        </>
+      )}
     </div>
   );
 }
 
-function Participants({ call }: { call: Call }): ReactNode {
+/** The bar still names the customer who has left, so this says who is on the line. */
+function Remaining({ others }: { others: OtherParty[] }): ReactNode {
+  const { t } = useText();
+  const nameOf = useNames();
+  const who = others.map(({ name }) => nameOf("number", name)).join(", ");
+  return <b className="bar-line">{t("stillTalksWith", { who })}</b>;
+}
+
+function Participants({ call, others }: { call: string; others: OtherParty[] }): ReactNode {
   const { t } = useText();
   const run = useCommand();
-  const house = useShown(useDesk().directory.house);
+  const nameOf = useNames();
   return (
     <div className="bar-line" data-testid="others">
-      {call.others.map(({ leg, name }) => (
-        <Button
-          key={leg}
-          size="small"
-          aria-label={t("letOut", { who: nameIn(house, name) })}
-          onClick={() => void run({ do: "drop-party", call: call.id, leg })}
-        >
-          {nameIn(house, name)} ✕
-        </Button>
-      ))}
+      {others
+        .filter((other) => !other.is_consulted)
+        .map(({ leg, name }) => (
+          <Button
+            key={leg}
+            size="small"
+            aria-label={t("letOut", { who: nameOf("number", name) })}
+            onClick={() => void run({ do: "drop-party", call, leg })}
+          >
+            {nameOf("number", name)} ✕
+          </Button>
+        ))}
     </div>
   );
 }

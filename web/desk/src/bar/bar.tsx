@@ -15,11 +15,13 @@ import { useShown } from "../shown";
 import "./bar.css";
 import { BarPopover, Panel } from "./controls";
 import { CurrentCall } from "./current-call";
+import { Forwarded } from "./forwarded";
 import { Headset } from "./headset";
 import { useShortcuts } from "./shortcuts";
 import { Status } from "./status";
 
 const DialPanel = preloaded(() => import("./dial-panel"));
+const ForwardDialog = preloaded(() => import("./forward-dialog"));
 const ShortcutList = preloaded(() => import("./shortcut-list"));
 
 /** `children` are tools for every page, such as the search. */
@@ -42,6 +44,7 @@ export function Bar({ leave, children }: { leave: () => void; children: ReactNod
         <Brand />
       </a>
       {hasPhone && <Status />}
+      {hasPhone && <Forwarded />}
       {hasPhone && <CurrentCall />}
       <div className="bar-end">
         <div className="bar-tools">{children}</div>
@@ -97,10 +100,13 @@ function Connection(): ReactNode {
 
 function Account({ leave }: { leave: () => void }): ReactNode {
   const desk = useDesk();
-  const name = useShown(desk.directory.house).people.get(desk.person.agent) ?? desk.person.name;
+  // An idle desk looks nothing up: the login has given the name.
+  useShown(desk.directory.house);
+  const name = desk.directory.known.get(desk.person.agent)?.kinds["person"]?.name ?? desk.person.name;
   const { t, choices } = useText();
   const [isOpen, setOpen] = useState(false);
   const [showsShortcuts, setShowsShortcuts] = useState(false);
+  const [forwards, setForwards] = useState(false);
   useShortcuts({ Slash: () => setShowsShortcuts(!showsShortcuts) });
   const menu = (
     <div className="bar-menu">
@@ -108,6 +114,16 @@ function Account({ leave }: { leave: () => void }): ReactNode {
       <Button href={`#/${OWN.path}`} onClick={() => setOpen(false)}>
         {t(OWN.title)}
       </Button>
+      {desk.person.role !== "handler" && (
+        <Button
+          onClick={() => {
+            setOpen(false);
+            setForwards(true);
+          }}
+        >
+          {t("forwardMyCalls")}
+        </Button>
+      )}
       <Button
         onClick={() => {
           setOpen(false);
@@ -127,6 +143,7 @@ function Account({ leave }: { leave: () => void }): ReactNode {
           <span className="bar-label">{name}</span>
         </Button>
       </BarPopover>
+      <Guarded>{forwards && <ForwardDialog close={() => setForwards(false)} />}</Guarded>
       <Guarded>{showsShortcuts && <ShortcutList close={() => setShowsShortcuts(false)} />}</Guarded>
     </>
   );

@@ -28,14 +28,15 @@ export function IconButton({ icon, label, shortcut, ...props }: IconButtonProps)
   );
 }
 
-interface PanelProps extends Pick<IconButtonProps, "icon" | "label" | "shortcut"> {
+interface PanelProps extends Pick<IconButtonProps, "icon" | "label" | "shortcut" | "disabled"> {
   children: (close: () => void) => ReactNode;
 }
 
 /** A button and its panel. The focus moves into the panel, and Escape brings it back. */
 export function Panel({ children, ...button }: PanelProps): ReactNode {
   const [isOpen, setOpen] = useState(false);
-  useShortcuts(button.shortcut ? { [`Key${button.shortcut}`]: () => setOpen(!isOpen) } : {});
+  if (isOpen && button.disabled) setOpen(false);
+  useShortcuts(button.shortcut && !button.disabled ? { [`Key${button.shortcut}`]: () => setOpen(!isOpen) } : {});
   return (
     <BarPopover label={button.label} isOpen={isOpen} setOpen={setOpen} content={children(() => setOpen(false))}>
       <IconButton {...button} aria-haspopup="dialog" aria-expanded={isOpen} />

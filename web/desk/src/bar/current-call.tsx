@@ -39,8 +39,8 @@ export function CurrentCall(): ReactNode {
   if (dialled && !(call && connection === "connected")) return <DirectCall number={dialled} />;
   if (connection === "lost" && call && call.id === hungUp) return null;
   if (offered || phone.is === "ringing") return <Ringing offer={offered && floor.offer} call={offered} />;
-  if (call?.supervisedBy?.agent === floor.me) return <Supervision call={call} {...call.supervisedBy} />;
-  if (call) return <ActiveCall key={call.id} call={call} />;
+  if (call?.own?.supervision) return <Supervision call={call} {...call.own.supervision} />;
+  if (call?.own) return <ActiveCall key={call.id} call={call} own={call.own} />;
   if (floor.last || state === "wrap-up") return <WrapUp call={floor.last?.call} isTimed={state === "wrap-up"} />;
   return phone.is === "talking" && <DirectCall />;
 }
@@ -49,10 +49,11 @@ export function CurrentCall(): ReactNode {
 function useChatOfCall(call: Call | undefined): void {
   const desk = useDesk();
   const chat = call && /^chat-(\d+)$/.exec(customerOf(call).number)?.[1];
-  const path = chat && `/api/v1/conversations/${chat}?command=take-${call.id}`;
   useEffect(() => {
-    if (path && desk.isHolder) desk.api.ask(path, { method: "POST", json: { verb: "take" } }).catch(() => undefined);
-  }, [desk, path]);
+    if (!chat || !desk.isHolder) return;
+    const input = { path: { conversation: Number(chat) }, json: { verb: "take" as const } };
+    desk.api.call("POST /conversations/{conversation}", input, { isQuiet: true }).catch(() => undefined);
+  }, [desk, chat]);
 }
 
 /** The notes of the last call stay open after the wrap-up time, until Done or the next call. */

@@ -6,13 +6,13 @@ import type { Do } from "tandem-client";
 
 import { Whom } from "../agent/whom";
 import { useCommand, useDesk, useText } from "../context";
-import { useKept } from "../kept";
+import { useForm } from "../form";
 
 export default function DialPanel({ close }: { close: () => void }): ReactNode {
   const desk = useDesk();
   const { t } = useText();
   const run = useCommand();
-  const [slot, setSlot] = useKept("slot");
+  const { value: slot, set: setSlot } = useForm({ name: "slot", saved: "" });
 
   async function send(command: Do, clear: () => void): Promise<void> {
     // If the headset does not connect either, the server's refusal says that there is no phone.

@@ -6,8 +6,8 @@ import { type ReactNode, useEffect } from "react";
 import { HandedOver } from "../agent/handed-over";
 import { useParty } from "../agent/who";
 import { useCommand, useDesk, useFloor, useText } from "../context";
-import { type Call, type Offer, ownCall } from "../floor";
-import { nameIn } from "../house";
+import { type Call, can, type Offer, ownCall } from "../floor";
+import { useNames } from "../names";
 import { Since, Until } from "../parts";
 import { useShown } from "../shown";
 import { Party } from "./party";
@@ -41,7 +41,7 @@ export function Ringing({ offer, call }: { offer: Offer | undefined; call: Call 
     >
       {offer && call ? <QueueCaller offer={offer} call={call} /> : ringsInBrowser && <DirectCaller from={phone.from} />}
       <div className="bar-actions">
-        {offer && (
+        {offer && offer.until > offer.since && (
           <span className="soft" title={t("timeToAnswer")}>
             <Until to={offer.until} />
           </span>
@@ -49,7 +49,7 @@ export function Ringing({ offer, call }: { offer: Offer | undefined; call: Call 
         {(offer?.atPhone || phone.is === "connecting") && !ringsInBrowser ? (
           <b>{t(phone.is === "connecting" ? "connecting" : "atPhone")}</b>
         ) : (
-          <AnswerButtons answer={answer} decline={decline} />
+          <AnswerButtons answer={ringsInBrowser || can(call, "accept") ? answer : undefined} decline={decline} />
         )}
       </div>
       {call && <HandedOver call={call} />}
@@ -70,16 +70,17 @@ export function useAnswer(call: string | undefined): () => void {
 
 function QueueCaller({ offer, call }: { offer: Offer; call: Call }): ReactNode {
   const { t } = useText();
-  const house = useShown(useDesk().directory.house);
+  const nameOf = useNames();
   const { name, number } = useParty(call);
-  const colleague = offer.askedBy && nameIn(house, offer.askedBy);
+  const colleague = offer.askedBy && nameOf("person", offer.askedBy);
   useRingingTitle(colleague ?? name ?? number);
   return (
     <Party call={call}>
       {colleague && <b>{t("asksAbout", { who: colleague })}</b>}
+      {offer.isReturned && <b>{t("cameBackUnanswered")}</b>}
       {name && <span>{number}</span>}
       {call.queueName && <span>{call.queueName}</span>}
-      {!colleague && (
+      {!colleague && !offer.isReturned && (
         <span>
           {t("wait")} <Since from={call.arrived} />
         </span>
@@ -119,12 +120,12 @@ export function DirectCall({ number }: { number?: string }): ReactNode {
   );
 }
 
-function AnswerButtons({ answer, decline }: { answer: () => void; decline: () => void }): ReactNode {
+function AnswerButtons({ answer, decline }: { answer: (() => void) | undefined; decline: () => void }): ReactNode {
   const { t } = useText();
   useShortcuts({ KeyA: answer, KeyX: decline });
   return (
     <>
-      <Button type="primary" className="bar-answer" title="Alt+A" onClick={answer}>
+      <Button type="primary" className="bar-answer" title="Alt+A" disabled={!answer} onClick={answer}>
         {t("answer")}
       </Button>
       {/* Done was in this place a moment ago, and a double click on it must not decline the next call. */}

@@ -2,7 +2,6 @@
 
 import { App, Button, Dropdown } from "antd";
 import { type ReactNode, useState } from "react";
-import type { Http } from "tandem-client";
 
 import { campaignWork, endedCall, lacksResult } from "../campaigns/agent/work";
 import { useCommand, useDesk, useFloor, useText } from "../context";
@@ -43,7 +42,7 @@ export function useFinishWrapUp(): () => Promise<boolean> {
 }
 
 async function hasWrittenChannels(desk: Desk): Promise<boolean> {
-  const { channels } = await desk.api.ask<Http.InboxSetup>("/api/v1/conversations/setup");
+  const { channels } = await desk.api.call("GET /conversations/setup", {});
   return channels.length > 0;
 }
 

@@ -5,11 +5,10 @@ import type { ReactNode } from "react";
 import type { SupervisionMode } from "tandem-client";
 
 import { useParty } from "../agent/who";
-import { useCommand, useDesk, useText } from "../context";
-import type { Call } from "../floor";
-import { nameIn } from "../house";
+import { useCommand, useText } from "../context";
+import { type Call, can } from "../floor";
+import { useNames } from "../names";
 import { Since } from "../parts";
-import { useShown } from "../shown";
 import { useShortcuts } from "./shortcuts";
 
 const HEARD_BY = { listen: "hearsNobody", whisper: "hearsAgent", barge: "hearsBoth" } as const;
@@ -18,9 +17,9 @@ const MODES: SupervisionMode[] = ["listen", "whisper", "barge"];
 export function Supervision({ call, of, mode }: { call: Call; of: string; mode: SupervisionMode }): ReactNode {
   const { t } = useText();
   const run = useCommand();
-  const house = useShown(useDesk().directory.house);
+  const nameOf = useNames();
   const { name, number } = useParty(call);
-  const names = { agent: nameIn(house, of), who: name ?? number };
+  const names = { agent: nameOf("person", of), who: name ?? number };
   const stop = (): Promise<boolean> => run({ do: "hang-up", call: call.id });
   useShortcuts({ KeyE: stop });
   return (
@@ -39,7 +38,9 @@ export function Supervision({ call, of, mode }: { call: Call; of: string; mode: 
           onChange={(mode) => void run({ do: "supervise", agent: of, mode })}
           options={MODES.map((value) => ({ value, label: t(value) }))}
         />
-        <Button onClick={() => void run({ do: "take-over", agent: of })}>{t("takeOver")}</Button>
+        <Button disabled={!can(call, "take-over")} onClick={() => void run({ do: "take-over", agent: of })}>
+          {t("takeOver")}
+        </Button>
         <Button danger type="primary" title="Alt+E" onClick={stop}>
           {t("stopHearing")}
         </Button>

@@ -7,13 +7,15 @@ import type { Http } from "tandem-client";
 import { useFilters } from "../address";
 import { useText } from "../context";
 import { ExportButton } from "../export-button";
+import { useNames } from "../names";
 import { useWords } from "../orders/words";
 import { Sheet, Vacant } from "../parts";
-import { useNames } from "../reports/builder/api";
+import { useRead } from "../read";
+import { REPORT_READ } from "../reports/builder/api";
 import type { Span } from "../reports/page";
 import { written } from "../reports/table";
 import { type Table, workbook } from "../reports/workbook";
-import { useRoute } from "../routes";
+import { zone } from "../workforce/week";
 import { BOT_TASK, statusWords, type Words } from "./words";
 
 const WORDS = {
@@ -50,17 +52,21 @@ function figures(counts: Http.BotTaskReport["total"]): ReactElement {
 
 export function BotReport({ span }: { span: Span }): ReactElement {
   const { t, language } = useText();
-  const [{ say }, names] = [useWords(), useNames()];
+  const [{ say }, name] = [useWords(), useNames()];
   const [filters, setFilters] = useFilters();
   const by = GROUPINGS.find((one) => one === filters["by"]) ?? "task";
-  const query = { ...span.period, by, zone: Intl.DateTimeFormat().resolvedOptions().timeZone };
-  const { answer, error } = useRoute("GET /reports/bot-tasks", { query });
+  const query = { ...span.period, by, zone: zone() };
+  const { answer, error } = useRead("GET /reports/bot-tasks", { query }, REPORT_READ);
   const hasSeveralBots = new Set(answer?.items.map(({ flow }) => flow)).size > 1;
   const headings = [WORDS.started, ...STATUSES.map(statusWords), WORDS.rate].map(say);
 
-  function detailOf({ flow_title, channel, day }: Http.BotTaskRow): string {
-    const where = channel === "call" ? t("calls") : channel && names.value("channel", `conversation:${channel}`);
-    return [hasSeveralBots && flow_title, where, day].filter(Boolean).join(" · ");
+  // The report has no title of a flow that was removed.
+  const botOf = ({ flow, flow_title }: Http.BotTaskRow) => (flow_title === flow ? name("flow", flow) : flow_title);
+
+  function detailOf(item: Http.BotTaskRow): string {
+    const { channel, day } = item;
+    const where = channel === "call" ? t("calls") : name("channel", channel);
+    return [hasSeveralBots && botOf(item), where, day].filter(Boolean).join(" · ");
   }
   function row(item: Http.BotTaskRow): ReactElement {
     const { flow, task, title, channel, day } = item;
@@ -73,7 +79,8 @@ export function BotReport({ span }: { span: Span }): ReactElement {
       </tr>
     );
   }
-  function file(): Promise<Blob> {
+  async function file(): Promise<Blob> {
+    await name.load(answer?.items.map(({ flow }) => flow) ?? []);
     const titles = [say(BOT_TASK), by === "task" ? t("knowBot") : say(WORDS[by]), ...headings];
     const columns: Table["columns"] = titles.map((title, at) => ({
       title,
@@ -81,7 +88,7 @@ export function BotReport({ span }: { span: Span }): ReactElement {
     }));
     const rows = (answer?.items ?? []).map((item) => [
       item.title[language],
-      detailOf(item) || item.flow_title,
+      detailOf(item) || botOf(item),
       ...COUNTS.map((key) => item[key]),
       item.completed / item.started,
     ]);

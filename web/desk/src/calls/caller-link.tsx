@@ -7,13 +7,22 @@ import { useText } from "../context";
 import { isTraceable, linkToCaller } from "../customers/links";
 import { Who } from "../parts";
 
-export function CallerLink({ caller, call }: { caller: Caller; call?: string }): ReactElement {
+/** `text` replaces the name and the number. */
+export function CallerLink({
+  caller,
+  call,
+  text,
+}: {
+  caller: Caller;
+  call?: string;
+  text?: string | undefined;
+}): ReactElement {
   const { t } = useText();
   if (caller.number.startsWith("erased-")) return <span className="soft">{t("customerErased")}</span>;
-  if (!isTraceable(caller.number)) return <Who caller={caller} />;
+  if (!isTraceable(caller.number)) return <>{text ?? <Who caller={caller} />}</>;
   return (
     <a className="caller-link" href={linkToCaller(caller.number, call)} title={t("customerOpen")}>
-      <Who caller={caller} />
+      {text ?? <Who caller={caller} />}
     </a>
   );
 }

@@ -5,10 +5,11 @@ import { type ReactElement, useEffect, useRef, useState } from "react";
 import type { Outcome } from "tandem-client";
 
 import { useFilters } from "../address";
-import { useDesk, useText } from "../context";
-import { useNamedFloor } from "../named-floor";
+import { useDesk, useFloor, useText } from "../context";
+import { useNames } from "../names";
+import { useRead } from "../read";
 import { PeriodFilter } from "../reports/period-filter";
-import { roleIn } from "../rights";
+import { isAtLeast, roleIn } from "../rights";
 import { type Key, keyOf } from "../text";
 
 const OUTCOMES: Outcome[] = [
@@ -26,18 +27,23 @@ const OUTCOMES: Outcome[] = [
   "not-reached",
 ];
 
+/** The filters that are shown only on request, or while one of them is set. */
+const FOLDED = ["agent", "queue", "outcome", "direction", "disposition", "talk"];
+
 /** The pause after the last key. */
 const TYPING_MS = 300;
 
 export function FilterBar(): ReactElement {
   const { person } = useDesk();
   const { t } = useText();
-  const { agents, queues } = useNamedFloor();
+  const name = useNames();
+  const { agents, queues } = useFloor();
   const [filters, setFilters] = useFilters();
   const [isExpanded, setExpanded] = useState(false);
-  const showsAll = isExpanded || ["direction", "disposition", "talk"].some((name) => filters[name]);
+  const showsAll = isExpanded || FOLDED.some((key) => filters[key]);
+  const former = useRead("GET /team/former", showsAll && isAtLeast(person, "agent", "system") ? {} : undefined).answer;
 
-  const select = (name: string, label: Key, options: [value: string, label: string][]): ReactElement => (
+  const select = (key: string, label: Key, options: [value: string, label: string][]): ReactElement => (
     <Select<string | null>
       allowClear
       showSearch={{ optionFilterProp: "label" }}
@@ -46,12 +52,11 @@ export function FilterBar(): ReactElement {
       style={{ width: 150 }}
       popupMatchSelectWidth={false}
       options={options.map(([value, text]) => ({ value, label: text }))}
-      value={filters[name] ?? null}
-      onChange={(value) => setFilters({ [name]: value ?? undefined })}
+      value={filters[key] ?? null}
+      onChange={(value) => setFilters({ [key]: value ?? undefined })}
     />
   );
-  const named = (all: Record<string, { id: string; name: string }>): [string, string][] =>
-    Object.values(all).map(({ id, name }) => [id, name]);
+  const named = (kind: string, ids: object): [string, string][] => Object.keys(ids).map((id) => [id, name(kind, id)]);
   const outcomes = OUTCOMES.map((value): [string, string] => [value, t(keyOf("o", value))]);
   const directions = Object.entries({ inbound: t("inbound"), outbound: t("outbound") });
   const dispositions = new Map(Object.values(queues).flatMap((queue) => Object.entries(queue.dispositions)));
@@ -59,11 +64,12 @@ export function FilterBar(): ReactElement {
     <search className="row filters">
       <TextFilter name="number" label="number" type="text" />
       <PeriodFilter fallback="always" />
-      {roleIn(person, "calls") !== "agent" && select("agent", "agent", named(agents))}
-      {select("queue", "queue", named(queues))}
-      {select("outcome", "outcome", outcomes)}
       {showsAll ? (
         <>
+          {roleIn(person, "calls") !== "agent" &&
+            select("agent", "agent", named("person", { ...agents, ...former?.people }))}
+          {select("queue", "queue", named("queue", { ...queues, ...former?.queues }))}
+          {select("outcome", "outcome", outcomes)}
           {select("direction", "direction", directions)}
           {select("disposition", "disposition", [...dispositions])}
           <TextFilter name="talk" label="talkAtLeast" type="number" />

@@ -1,6 +1,6 @@
 // What a call came to, in words: of a failed outgoing call, the reason.
 
-import type { DialFailure } from "tandem-client";
+import type { DialFailure, Http } from "tandem-client";
 
 import { keyOf, type Key } from "../text";
 
@@ -25,3 +25,6 @@ export function failureHint({ reason, sip_status }: DialFailure): Key | undefine
 export function failureCodes({ sip_status, q850_cause }: DialFailure): string {
   return [sip_status && `SIP ${sip_status}`, q850_cause && `Q.850 ${q850_cause}`].filter(Boolean).join(", ");
 }
+
+/** Whom a call was with: who called, or who was called from here. */
+export const partyOf = (call: Http.CdrView): Http.Caller => ({ ...(call.direction === "outbound" ? { number: call.to } : call.from), ...(call.customer && { name: call.customer.name }) });

@@ -5,31 +5,31 @@ import "./calls.css";
 import { Button, Drawer, Spin } from "antd";
 import { type MouseEvent, type ReactElement, useState } from "react";
 import { useLocation, useNavigate } from "react-router";
+import type { Http } from "tandem-client";
 
 import { linkTo, useFilters, usePathParts } from "../address";
 import { Avatar } from "../avatar";
 import { useModule } from "../branding";
 import { ChannelIcon } from "../channel-icon";
 import { useDesk, useFloor, useText } from "../context";
+import { isTraceable } from "../customers/links";
 import { More } from "../customers/more";
 import { EndCall } from "../end-call";
 import { ExportButton } from "../export-button";
-import { resultOf } from "../floor";
-import { useNamedFloor } from "../named-floor";
+import type { Call } from "../floor";
+import { isTelephoneNumber } from "../house";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
-import { usePages } from "../paging";
 import { Head, Mark, Sheet, Since, Vacant, When, Who } from "../parts";
-import { queries, useGet } from "../query";
-import type { Cdr, Page } from "../records";
+import { usePagedRead, useRead } from "../read";
 import { isAtLeast, roleIn } from "../rights";
 import { clock, keyOf } from "../text";
 import { CallerLink } from "./caller-link";
-import { customer, Details, toneOf } from "./details";
+import { Details, toneOf } from "./details";
 import { FilterBar } from "./filter-bar";
 import { conditionOf } from "./filters";
-import { outcomeKey } from "./outcome";
-
-const REFRESH_MS = 10_000;
+import { outcomeKey, partyOf } from "./outcome";
+import { Results } from "./results";
 
 export default function CallsPage(): ReactElement {
   const { api, person } = useDesk();
@@ -37,16 +37,29 @@ export default function CallsPage(): ReactElement {
   const [id] = usePathParts();
   const where = conditionOf(useFilters()[0]);
   const isSupervisor = roleIn(person, "calls") !== "agent";
+  const [showsLive, setShowsLive] = useState(false);
+  const live = Object.values(useFloor().calls).filter((call) => call.phase !== "ended");
 
   function exportCalls(): Promise<Blob> {
     const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-    return api.file(`/api/v1/cdrs/export?${new URLSearchParams({ format: "xlsx", language, zone, where })}`);
+    return api.download("GET /cdrs/export", { query: { format: "xlsx", language, zone, where } });
   }
   return (
     <>
-      <Head title={t("calls")}>{isSupervisor && <ExportButton name={t("calls")} file={exportCalls} />}</Head>
+      <Head title={t("calls")}>
+        {isSupervisor && (
+          <Button
+            className={showsLive ? "is-on" : ""}
+            aria-expanded={showsLive}
+            onClick={() => setShowsLive(!showsLive)}
+          >
+            {t("callsNow")} ({live.length})
+          </Button>
+        )}
+        {isSupervisor && <ExportButton name={t("calls")} file={exportCalls} />}
+      </Head>
       <div className="stack">
-        {isSupervisor && <InProgress />}
+        {showsLive && <InProgress calls={live} />}
         <Ended where={where} />
       </div>
       {id && <Opened id={id} />}
@@ -61,10 +74,8 @@ function Opened({ id }: { id: string }): ReactElement {
   const { search } = useLocation();
   const navigate = useNavigate();
   // A call has no record until it has ended.
-  const [isLive, isRecent] = useLiveness(id);
-  const path = `/api/v1/cdrs?call=${encodeURIComponent(id)}`;
-  const isMissing = queries.getQueryData<Page<Cdr>>([path])?.items.length !== 1;
-  const { answer, error } = useGet<Page<Cdr>>(path, { everyMs: isMissing && isRecent ? 1_000 : undefined });
+  const isLive = (useFloor().calls[id]?.phase ?? "ended") !== "ended";
+  const { answer, error } = useRead("GET /cdrs", { query: { call: id } });
   const call = answer?.items[0];
   const isUnknown = answer && !call && !answer.older_missing;
   const hint = t(roleIn(person, "calls") === "agent" ? "callMissingOwn" : "callMissingHint");
@@ -82,24 +93,18 @@ function Opened({ id }: { id: string }): ReactElement {
   );
 }
 
-/** Whether a call is in progress, and whether it has been so since it was opened. */
-function useLiveness(id: string): [isLive: boolean, wasLive: boolean] {
-  const phase = useFloor().calls[id]?.phase;
-  const [live, setLive] = useState<string>();
-  if (phase && live !== id) setLive(id);
-  return [phase !== undefined && phase !== "ended", live === id];
-}
-
 function Ended({ where }: { where: string }): ReactElement {
   const { t } = useText();
-  const floor = useNamedFloor();
+  const name = useNames();
   const { search } = useLocation();
   const isFiltered = where !== conditionOf({});
-  // A filter may read years of calls, so its result is not refreshed.
-  const everyMs = isFiltered ? undefined : REFRESH_MS;
-  const calls = usePages<Cdr>(`/api/v1/cdrs?${new URLSearchParams({ limit: "50", where })}`, everyMs);
+  const calls = usePagedRead("GET /cdrs", { query: { limit: 50, where } });
 
-  function row(call: Cdr): ReactElement {
+  const dialled = (to: string): string => (isTelephoneNumber(to) ? to : name("number", to));
+
+  function row(call: Http.CdrView): ReactElement {
+    const party = partyOf(call);
+    const known = party.name ?? undefined;
     const href = linkTo.call(call.call) + search;
     const open = ({ target }: MouseEvent): void => {
       if (!(target as Element).closest("a")) location.hash = href;
@@ -113,12 +118,13 @@ function Ended({ where }: { where: string }): ReactElement {
         </td>
         <th scope="row">
           <div className="named">
-            <Avatar name={customer(call).name ?? ""} />
+            <Avatar name={known ?? ""} />
             <div>
-              <CallerLink caller={customer(call)} call={call.call} />
+              <CallerLink caller={party} call={call.call} text={known} />
               <div className="soft small">
                 <ChannelIcon kind={call.direction === "inbound" ? "inbound" : "outbound"} />
-                {call.direction === "inbound" ? t("dialledTo", { to: call.to }) : t("outbound")}
+                {known && isTraceable(party.number) && <span className="number">{party.number} </span>}
+                {call.direction === "inbound" ? t("dialledTo", { to: dialled(call.to) }) : t("outbound")}
               </div>
             </div>
           </div>
@@ -126,13 +132,12 @@ function Ended({ where }: { where: string }): ReactElement {
         <td>
           <Mark tone={toneOf(call.outcome)}>{t(outcomeKey(call))}</Mark>
         </td>
-        <td>{floor.queueName(call.queue ?? "") ?? call.queue}</td>
-        <td>{floor.personName(call.agent ?? "")}</td>
+        <td>{name("queue", call.queue)}</td>
+        <td>{name("person", call.agent)}</td>
         <td className="number">{clock(call.wait_ms)}</td>
         <td className="number">{clock(call.talk_ms)}</td>
         <td>
-          {resultOf(floor, call)}
-          {call.note && <div className="soft small note">{call.note}</div>}
+          <Results results={call.results} usual={call.agent} className="note" />
         </td>
       </tr>
     );
@@ -146,7 +151,7 @@ function Ended({ where }: { where: string }): ReactElement {
           title={t(isFiltered ? "noCallsFound" : "noCallsYet")}
           hint={t(isFiltered ? "noCallsFoundHint" : "noCallsYetHint")}
         >
-          {isFiltered && <Button href="#/calls">{t("callsClearFilters")}</Button>}
+          {isFiltered && <Button href="#/calls">{t("clearFilters")}</Button>}
         </Vacant>
       )}
       {calls.items?.length ? (
@@ -172,29 +177,27 @@ function Ended({ where }: { where: string }): ReactElement {
 }
 
 /** Every call in progress, the longest first. No other page lists those in flows. */
-function InProgress(): ReactElement {
+function InProgress({ calls }: { calls: Call[] }): ReactElement {
   const { t } = useText();
-  const floor = useFloor();
-  const calls = Object.values(floor.calls)
-    .filter((call) => call.phase !== "ended")
-    .sort((one, other) => one.arrived - other.arrived);
-  const nameOf = (id: string): string => floor.agents[id]?.name ?? id;
+  const name = useNames();
+  const nameOf = (id: string): string => name("person", id);
   return (
-    <Sheet title={`${t("callsNow")} (${calls.length})`} data-testid="calls-now">
-      {calls.length > 0 && (
-        <div className="wide going">
-          <table className="list calls-list">
-            <thead>
-              <tr>
-                {(["caller", "called", "state", "agent"] as const).map((key) => (
-                  <th key={key}>{t(key)}</th>
-                ))}
-                <th className="number">{t("callDuration")}</th>
-                <td />
-              </tr>
-            </thead>
-            <tbody>
-              {calls.map((call) => (
+    <Sheet title={t("callsNow")} data-testid="calls-now">
+      <div className="wide going">
+        <table className="list calls-list">
+          <thead>
+            <tr>
+              {(["caller", "called", "state", "agent"] as const).map((key) => (
+                <th key={key}>{t(key)}</th>
+              ))}
+              <th className="number">{t("callDuration")}</th>
+              <td />
+            </tr>
+          </thead>
+          <tbody>
+            {calls
+              .toSorted((one, other) => one.arrived - other.arrived)
+              .map((call) => (
                 <tr key={call.id}>
                   <th scope="row">
                     {call.direction === "outbound" ? <Who caller={call.caller} /> : <CallerLink caller={call.caller} />}
@@ -212,10 +215,9 @@ function InProgress(): ReactElement {
                   </td>
                 </tr>
               ))}
-            </tbody>
-          </table>
-        </div>
-      )}
+          </tbody>
+        </table>
+      </div>
     </Sheet>
   );
 }

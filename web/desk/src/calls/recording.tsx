@@ -1,14 +1,23 @@
 // A recording or voicemail: a Play button that becomes the player, and its transcript.
 
 import { App, Button } from "antd";
-import { lazy, type ReactElement, type RefObject, Suspense, useEffect, useState } from "react";
+import { lazy, type ReactElement, type RefObject, Suspense, useEffect, useRef, useState } from "react";
 
 import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
 import { Guarded } from "../frame/guarded";
+import { urlOf } from "../routes";
+import { useWrite } from "../write";
+import type { Source } from "./player";
 
-const Wave = lazy(() => import("./wave").then((module) => ({ default: module.Wave })));
+const loadPlayer = () => import("./player");
+const Player = lazy(loadPlayer);
 const Transcript = lazy(() => import("../transcripts/of-recording"));
+
+/** At worst, the node first fetches the recording from the object store. */
+const FOUND_WITHIN_MS = 120_000;
+
+/** A player that fails again within this time is given up. */
+const RECOVERY_EVERY_MS = 10_000;
 
 export interface Remote {
   playFrom?: (ms: number) => void;
@@ -29,22 +38,36 @@ export function Recording({ id, label, showsTranscript, remote }: Props): ReactE
   const { api } = useDesk();
   const { t } = useText();
   const { message } = App.useApp();
-  const [sound, setSound] = useState<Blob>();
-  const [isLoading, setLoading] = useState(false);
+  const [source, setSource] = useState<Source>();
+  const { run, isBusy: isLoading } = useWrite();
   const [start, setStart] = useState<{ ms: number }>();
   const [playingMs, setPlayingMs] = useState<number>();
+  const failedAt = useRef(Number.NEGATIVE_INFINITY);
 
-  function load(): void {
-    setLoading(true);
-    api
-      .file(`/api/v1/recordings/${encodeURIComponent(id)}?format=opus`)
-      .then(setSound, (error: unknown) => void message.error(wrong(error)))
-      .finally(() => setLoading(false));
+  function load(): Promise<boolean> {
+    return run(async (call) => {
+      const path = { id };
+      const asked = call("GET /recordings/{id}/playback", { path }, { timeoutMs: FOUND_WITHIN_MS });
+      const [{ ticket }] = await Promise.all([asked, loadPlayer()]);
+      // The node computes any range of A-law at once, and it has half the bytes of linear audio.
+      const url = urlOf("GET /recordings/{id}", { path, query: { format: "alaw", ticket } });
+      // That node has just answered.
+      setSource({ url: api.servers[0] + url });
+    });
+  }
+
+  async function recover(): Promise<void> {
+    const isRepeated = performance.now() - failedAt.current < RECOVERY_EVERY_MS;
+    failedAt.current = performance.now();
+    if (isRepeated) void message.error(t("recordingFailed"));
+    else if (await load()) return;
+    setSource(undefined);
+    if (playingMs !== undefined) setStart({ ms: playingMs });
   }
 
   function playFrom(ms: number): void {
     setStart({ ms });
-    if (!sound && !isLoading) load();
+    if (!source && !isLoading) void load();
   }
 
   useEffect(() => {
@@ -53,9 +76,9 @@ export function Recording({ id, label, showsTranscript, remote }: Props): ReactE
 
   return (
     <>
-      {sound ? (
+      {source ? (
         <Suspense>
-          <Wave recording={sound} start={start} onTime={setPlayingMs} />
+          <Player id={id} source={source} start={start} onTime={setPlayingMs} onFailure={recover} />
         </Suspense>
       ) : (
         <div>
@@ -64,7 +87,7 @@ export function Recording({ id, label, showsTranscript, remote }: Props): ReactE
           </Button>
         </div>
       )}
-      {(showsTranscript || sound) && (
+      {(showsTranscript || source) && (
         <Guarded>
           <Transcript id={id} play={playFrom} playingMs={playingMs} />
         </Guarded>

@@ -2,52 +2,58 @@
 
 import type { Http } from "tandem-client";
 
-import type { Api } from "../api";
-import { type Fetched, refresh, useGet } from "../query";
+import type { Named } from "../house";
+import { type Read, useRead } from "../read";
+import type { Call } from "../routes";
 
-export const CAMPAIGNS = "/api/v1/campaigns";
+/** A campaign's status also follows its agents and the clock, which no write reports. */
+export const POLLED = { everyMs: 3_000, throttleMs: 3_000 };
 
-/** A campaign's status also follows its agents and the clock, which no change event reports. */
-export const POLL_MS = 3_000;
+/** Stopping calls, and an agent's work, do not wait for a planner's unsaved settings. */
+export const AT_ONCE = { ignoresDrafts: true };
 
 /** A request may leave out any setting, but an answer has them all. */
 export type Rules = Required<Http.CallingRules>;
 export type Settings = Required<Omit<Http.CampaignSettings, "rules">> & { rules: Rules };
 export type Campaign = Omit<Http.CampaignDetails, "settings"> & { settings: Settings };
 
-export function useCampaign(number: number | undefined): Fetched<Campaign> {
-  return useGet<Campaign>(number === undefined ? undefined : `${CAMPAIGNS}/${number}`, {
-    everyMs: POLL_MS,
-    after: ({ subject, about }) => subject === "campaigns" && about === number,
-  });
+export function useCampaign(campaign: number | undefined): Read<Campaign> {
+  const input = campaign === undefined ? undefined : { path: { campaign } };
+  return useRead("GET /campaigns/{campaign}", input, { everyMs: POLLED.everyMs }) as Read<Campaign>;
 }
 
-/** The queues, flows and caller IDs that this person's campaigns can have. */
-export function useChoices(): Fetched<Http.CampaignChoices> {
-  return useGet(`${CAMPAIGNS}/choices`);
+export function pathOf({ campaign, number }: Http.CampaignLead): { campaign: number; lead: number } {
+  return { campaign, lead: number };
 }
 
-/** Sends a change, and fetches the campaigns on the screen again, also if it was refused. */
-export async function send<T>(api: Api, method: string, path: string, json?: unknown): Promise<T> {
-  try {
-    return await api.ask<T>(CAMPAIGNS + path, { method, json });
-  } finally {
-    await refresh(CAMPAIGNS);
-  }
+/** The `about` of forms that only approving and starting depend on. */
+export function statePath(campaign: number): string {
+  return `/campaigns/${campaign}/state`;
 }
 
-/** With a revision, the step is refused if somebody has changed the settings since. */
+/** The node's sentence in both languages, for `useNames().of`. */
+export function sentenceOf({ text, text_zh }: { text?: string | null; text_zh?: string | null }): Named {
+  return { name: text, name_zh: text_zh };
+}
+
+/** With a revision, a step is refused if somebody has changed the settings since. */
 export interface Staged {
   number: number;
   state: Http.CampaignStage;
   revision?: number;
 }
 
-export function setStage(api: Api, { number, revision }: Staged, state: Http.CampaignStage): Promise<Campaign> {
-  return send(api, "POST", `/${number}/state`, { state, revision });
-}
-
-/** Starts a campaign, and approves it first if it is a draft. */
-export async function start(api: Api, campaign: Staged): Promise<Campaign> {
-  return setStage(api, campaign.state === "draft" ? await setStage(api, campaign, "approved") : campaign, "running");
+/** Approves a campaign if it is a draft, and starts it if that is wanted. */
+export async function advance(
+  call: Call,
+  { number, state, revision }: Staged,
+  to: "approved" | "running",
+): Promise<void> {
+  const step = (state: Http.CampaignStage): Promise<unknown> =>
+    call("POST /campaigns/{campaign}/state", {
+      path: { campaign: number },
+      json: { state, revision: revision ?? null },
+    });
+  if (state === "draft") await step("approved");
+  if (to === "running") await step("running");
 }

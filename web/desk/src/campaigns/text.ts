@@ -30,13 +30,11 @@ export const planner = {
   planDraft: ["Draft", "草稿"],
   planApproved: ["Approved", "已批准"],
   planRunning: ["Running", "运行中"],
-  planPaused: ["Paused", "已暂停"],
   planFinished: ["Finished", "已结束"],
   planApprove: ["Approve", "批准"],
   planApproveAndStart: ["Approve and start", "批准并启动"],
   planStart: ["Start", "启动"],
   planResume: ["Resume", "继续"],
-  planPause: ["Pause", "暂停"],
   planFinish: ["Finish", "结束"],
   planFinishAsk: ["Finish “{name}”?", "结束“{name}”吗？"],
   planFinishHelp: [

@@ -24,6 +24,8 @@ const STATES: Record<string, Words> = {
   unavailable: ["Unavailable", "无法接通"],
   busy: ["Busy", "占线"],
   "no-answer": ["No answer", "无人接听"],
+  "switched-off": ["Switched off or out of reach", "关机或不在服务区"],
+  suspended: ["Line suspended", "停机"],
   "invalid-number": ["Invalid number", "空号"],
   rejected: ["Rejected", "被拒接"],
   congestion: ["Congestion", "线路拥塞"],

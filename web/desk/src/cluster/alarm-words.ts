@@ -222,8 +222,8 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
   "records-large": [
     ["The records are getting too large", "记录占用空间过大"],
     [
-      "From 128 GiB on, an erasure cannot clear the disk. Keep records for fewer days, or archive old calls in PostgreSQL.",
-      "达到 128 吉字节后，清除客户数据时将无法清理磁盘。请缩短记录保留天数，或将较早的通话归档到 PostgreSQL。",
+      "The records exceed their size limit. Keep them for fewer days, archive calls sooner, or raise the limit.",
+      "记录已超出容量上限。请缩短记录保留天数、提早归档通话，或提高上限。",
     ],
   ],
   "history-stopped": [

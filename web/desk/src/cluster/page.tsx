@@ -1,29 +1,19 @@
 // The nodes: which are there, who leads, who has how many calls. Administrators hand calls over here.
 
 import { App, Button } from "antd";
-import type { Alarm } from "tandem-client";
+import type { Http } from "tandem-client";
 
 import { ConfigurationWarnings } from "../admin/warnings";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Figure, Head, Hint, Mark, Sheet, When } from "../parts";
-import { refresh, useGet } from "../query";
-import type { Page } from "../records";
+import { useRead } from "../read";
 import { roleIn } from "../rights";
+import { useWrite } from "../write";
 import { AlarmText, toneOfAlarm } from "./alarm";
 import "./cluster.css";
 
-interface NodeView {
-  node: number;
-  site?: string;
-  up: boolean;
-  witness: boolean;
-  draining: boolean;
-  leader: boolean;
-  calls: number;
-  /** Service addresses that it holds. */
-  homes: number;
-}
+type NodeView = Http.NodeView;
 
 const EVERY_MS = 2_000;
 
@@ -33,43 +23,34 @@ const DRILL_MS_MAX = 30_000;
 export default function ClusterPage() {
   const { api, person } = useDesk();
   const { t } = useText();
-  const { message, modal } = App.useApp();
-  const [ofNodes, ofAlarms] = [useGet<Page<NodeView>>("/api/v1/nodes", { everyMs: EVERY_MS }), useGet<Page<Alarm>>("/api/v1/alarms", { everyMs: EVERY_MS })];
+  const { modal } = App.useApp();
+  const { run } = useWrite();
+  const [ofNodes, ofAlarms] = [useRead("GET /nodes", {}, { everyMs: EVERY_MS }), useRead("GET /alarms", {}, { everyMs: EVERY_MS })];
   const [nodes, alarms] = [ofNodes.answer?.items ?? [], ofAlarms.answer?.items ?? []];
   // A witness is never `up`, which means that a node takes calls.
-  const members = useGet<Page<{ node: number; reachable: boolean }>>("/api/v1/members", { everyMs: EVERY_MS }).answer?.items;
+  const members = useRead("GET /members", {}, { everyMs: EVERY_MS }).answer?.items;
   const isUp = (node: NodeView) => (node.witness ? members?.find((member) => member.node === node.node)?.reachable !== false : node.up);
   const failure = ofNodes.error ?? ofAlarms.error;
   const isAdministrator = roleIn(person, "system") === "administrator";
-  const ask = () => refresh("/api/v1/nodes");
 
-  async function change(path: string, json?: unknown) {
-    try {
-      await api.ask(path, { method: "POST", json });
-      await ask();
-    } catch (error) {
-      void message.error(wrong(error));
-    }
-  }
   const drain = (node: number) =>
-    modal.confirm({ title: t("drainAsk", { node }), okText: t("drain"), cancelText: t("cancel"), onOk: () => change(`/api/v1/nodes/${node}/drain`) });
+    modal.confirm({ title: t("drainAsk", { node }), okText: t("drain"), cancelText: t("cancel"), onOk: () => run((call) => call("POST /nodes/{node}/drain", { path: { node } })) });
 
   /** Hands everything of a node to the others and back, as before an upgrade, and says what came of it. */
   async function drill(node: NodeView) {
     const begun = Date.now();
-    const look = async () => (await api.ask<Page<NodeView>>("/api/v1/nodes")).items.find((other) => other.node === node.node);
+    const look = async () => (await api.call("GET /nodes", {})).items.find((other) => other.node === node.node);
     try {
-      await api.ask(`/api/v1/nodes/${node.node}/drain`, { method: "POST" });
+      await api.call("POST /nodes/{node}/drain", { path: { node: node.node } });
       let now = await look();
       while (now && (now.calls > 0 || now.homes > 0) && Date.now() - begun < DRILL_MS_MAX) now = await look();
       const isDone = now?.calls === 0 && now.homes === 0;
-      await api.ask(`/api/v1/nodes/${node.node}/resume`, { method: "POST" });
+      await api.call("POST /nodes/{node}/resume", { path: { node: node.node } });
       const places = { node: node.node, calls: node.calls, seconds: ((Date.now() - begun) / 1000).toFixed(1) };
       modal[isDone ? "success" : "error"]({ title: t(isDone ? "drillDone" : "drillFailed", places) });
     } catch (error) {
       modal.error({ title: wrong(error) });
     }
-    await ask();
   }
   const askDrill = (node: NodeView) =>
     modal.confirm({ title: t("drillAsk", { node: node.node }), okText: t("drill"), cancelText: t("cancel"), onOk: () => drill(node) });
@@ -100,7 +81,7 @@ export default function ClusterPage() {
                 {isAdministrator && isCluster && !node.witness && node.up && (
                   <div className="row">
                     {node.draining
-                      ? <Button type="primary" aria-label={`${t("takesCalls")}: ${node.node}`} onClick={() => void change(`/api/v1/nodes/${node.node}/resume`)}>{t("takesCalls")}</Button>
+                      ? <Button type="primary" aria-label={`${t("takesCalls")}: ${node.node}`} onClick={() => void run((call) => call("POST /nodes/{node}/resume", { path: { node: node.node } }))}>{t("takesCalls")}</Button>
                       : (
                         <>
                           <Button aria-label={`${t("drain")}: ${node.node}`} onClick={() => drain(node.node)}>{t("drain")}</Button>

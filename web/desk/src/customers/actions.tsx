@@ -2,28 +2,24 @@
 
 import { App, Button, Dropdown } from "antd";
 import type { ReactElement } from "react";
-import type { CustomerView } from "tandem-client";
+import type { CustomerView, Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useCommand, useDesk, useFloor, useText } from "../context";
-import { wrong } from "../desk";
+import { asCustomer } from "../dial-string";
 import { FaxButton } from "../fax/send";
 import { ownCall } from "../floor";
 import { useInboxSetup } from "../inbox/asking";
 import { useSetup } from "../orders/asking";
 import { roleIn } from "../rights";
-import { customerPath } from "./links";
+import { useWrite } from "../write";
 import { saveAs } from "./save";
-
-interface PersonalData {
-  shared_contacts: string[];
-  incomplete?: string[];
-}
 
 export function Actions({ customer }: { customer: CustomerView }): ReactElement {
   const { api, person } = useDesk();
   const { t } = useText();
-  const { message, modal } = App.useApp();
+  const { modal } = App.useApp();
+  const { run } = useWrite();
   const command = useCommand();
   const [, setFilters] = useFilters();
   const isInCall = ownCall(useFloor()) !== undefined;
@@ -37,9 +33,9 @@ export function Actions({ customer }: { customer: CustomerView }): ReactElement 
   );
 
   async function exportData(): Promise<void> {
-    const file = await api.file(`${customerPath(customer.id)}/personal-data`);
+    const file = await api.download("GET /customers/{id}/personal-data", { path: { id: customer.id } });
     saveAs(file, `customer-${customer.id}.json`);
-    const { shared_contacts: shared, incomplete } = JSON.parse(await file.text()) as PersonalData;
+    const { shared_contacts: shared, incomplete }: Http.PersonalDataExport = JSON.parse(await file.text());
     modal.info({
       title: t("exportDone"),
       okText: t("done"),
@@ -54,7 +50,7 @@ export function Actions({ customer }: { customer: CustomerView }): ReactElement 
   }
 
   function choose({ key }: { key: string }): void {
-    if (key === "export") exportData().catch((error: unknown) => message.error(wrong(error)));
+    if (key === "export") void run(exportData);
     else setFilters({ dialog: key });
   }
 
@@ -69,7 +65,7 @@ export function Actions({ customer }: { customer: CustomerView }): ReactElement 
   return (
     <div className="row">
       {phone && (
-        <Button type="primary" disabled={isInCall} onClick={() => void command({ do: "dial", to: phone })}>
+        <Button type="primary" disabled={isInCall} onClick={() => void command({ do: "dial", to: asCustomer(phone) })}>
           {t("call")}
         </Button>
       )}

@@ -4,8 +4,8 @@ import { Button, Modal } from "antd";
 import type { ReactElement } from "react";
 
 import { useText } from "../context";
-import { useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
+import { useWrite } from "../write";
 import { isTraceable } from "./links";
 import { CustomerPicker } from "./picker";
 
@@ -21,8 +21,8 @@ interface Props {
 
 export default function CallLinkDialog({ number, current, link, close }: Props): ReactElement {
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
-  const choose = (customer: string | null): void => void does(() => link(customer).then(close));
+  const { run, isBusy, error } = useWrite({ isInline: true });
+  const choose = (customer: string | null): void => void run(() => link(customer).then(close));
   const footer = current ? (
     <Button danger disabled={isBusy} onClick={() => choose(null)}>
       {t("linkRemove")}

@@ -5,24 +5,20 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
-import { useShown } from "../desk";
 import { Guarded, preloaded } from "../frame/guarded";
-import { nameIn } from "../house";
-import { refresh } from "../query";
-import { useSendTo } from "../send";
-import { CUSTOMERS, callCustomerPath, LINK_SOURCES } from "./links";
+import { useNames } from "../names";
+import { LINK_SOURCES } from "./links";
 
 const Dialog = preloaded(() => import("./call-link-dialog"));
 
 type Link = (customer: string | null) => Promise<void>;
 
-/** Stores the customer of a call, and fetches the histories on the screen again. */
+/** Stores the customer of a call. */
 export function useLinkCall(call: string, onLinked?: (known: Http.CallCustomer) => void): Link {
-  const send = useSendTo(callCustomerPath(call));
+  const { api } = useDesk();
   return async (customer) => {
-    const known = await send<Http.CallCustomer>("PUT", "", { customer });
+    const known = await api.call("PUT /calls/{id}/customer", { path: { id: call }, json: { customer } });
     onLinked?.(known);
-    void refresh(`${CUSTOMERS}/`);
   };
 }
 
@@ -34,13 +30,13 @@ interface Props {
 
 export function CallLink({ number, known, link }: Props): ReactElement {
   const { t } = useText();
-  const house = useShown(useDesk().directory.house);
+  const name = useNames();
   const [isOpen, setOpen] = useState(false);
   const current = known?.customer?.id;
   const source = known?.link && (current || known.link === "shared" ? LINK_SOURCES[known.link] : "linkNone");
   return (
     <div className="row" data-testid="call-link">
-      {source && <span className="soft">{t(source, { name: nameIn(house, known?.chosen_by ?? "") })}</span>}
+      {source && <span className="soft">{t(source, { name: name("person", known?.chosen_by) })}</span>}
       <Button size="small" onClick={() => setOpen(true)}>
         {t(current ? "linkCorrect" : "linkOpen")}
       </Button>

@@ -3,17 +3,15 @@
 import { Button, Spin } from "antd";
 import { type ReactElement, useState } from "react";
 import { Navigate } from "react-router";
-import type { KnownCaller } from "tandem-client";
 
 import { linkTo, useFilters, useNavigateIfShown } from "../address";
 import { Callable } from "../agent/callable";
 import { useText } from "../context";
 import { Wrong } from "../orders/parts";
 import { Head, Sheet } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import CustomerForm from "./form";
 import { History, useHistory } from "./history";
-import { callCustomerPath } from "./links";
 
 export function CallerPage({ number }: { number: string }): ReactElement {
   const { t } = useText();
@@ -22,14 +20,15 @@ export function CallerPage({ number }: { number: string }): ReactElement {
   // A call from a web chat has the conversation in place of a number.
   const chat = /^chat-(\d+)$/.exec(number)?.[1];
   const [{ call }] = useFilters();
-  const linked = useGet<KnownCaller>(call ? callCustomerPath(call) : undefined);
+  const linked = useRead("GET /calls/{id}/customer", call ? { path: { id: call } } : undefined);
   // Somebody who may not open the call, such as a missed one, can still look its number up.
   const isByNumber = !call || linked.error !== undefined;
-  const owner = useGet<KnownCaller>(
-    isByNumber && !chat ? `/api/v1/callers/${encodeURIComponent(number)}?limit=1` : undefined,
+  const owner = useRead(
+    "GET /callers/{number}",
+    isByNumber && !chat ? { path: { number }, query: { limit: 1 } } : undefined,
   );
   const known = isByNumber ? owner : linked;
-  const visitor = useHistory(chat && !linked.isFetching ? { conversation: chat } : undefined);
+  const visitor = useHistory(chat && (isByNumber || linked.answer) ? { conversation: chat } : undefined);
   const id = known.answer?.customer?.id ?? (visitor.answer?.is_suggested ? undefined : visitor.answer?.who.customer);
   const error = known.error ?? visitor.error;
   if (id) return <Navigate replace to={`/customers/${id}`} />;

@@ -7,7 +7,7 @@ import type { Key } from "../text";
 export type Contact = CustomerView["contacts"][number];
 
 export const CHANNELS: Record<Contact["channel"], Key> = {
-  phone: "phoneNumber",
+  phone: "phone",
   email: "email",
   wechat: "wechat",
   fax: "fax",
@@ -78,25 +78,4 @@ export function problemsOf({ name, contacts, fields }: Values): Problems {
     if (field.trim() && names.indexOf(field.trim()) < place) problems[`field-${place}`] = "customerFieldTwice";
   });
   return problems;
-}
-
-export function isSame(one: unknown, other: unknown): boolean {
-  return JSON.stringify(one) === JSON.stringify(other);
-}
-
-function rebasedList<T>(base: T[], mine: T[], theirs: T[]): T[] {
-  const has = (list: T[], entry: T): boolean => list.some((other) => isSame(entry, other));
-  const kept = mine.filter((entry) => has(theirs, entry) || !has(base, entry));
-  return [...kept, ...theirs.filter((entry) => !has(base, entry) && !has(mine, entry))];
-}
-
-/** My edits of `base`, on top of what somebody else has saved meanwhile. */
-export function rebased(base: Values, mine: Values, theirs: Values): Values {
-  const edited = Object.entries(mine).filter(([key, value]) => !isSame(value, base[key as keyof Values]));
-  return {
-    ...theirs,
-    ...Object.fromEntries(edited),
-    contacts: rebasedList(base.contacts, mine.contacts, theirs.contacts),
-    fields: rebasedList(base.fields, mine.fields, theirs.fields),
-  };
 }

@@ -10,13 +10,12 @@ import { BOT_TASK, statusWords } from "../bot/words";
 import { useModule } from "../branding";
 import { outcomeKey } from "../calls/outcome";
 import { Recording } from "../calls/recording";
+import { Results } from "../calls/results";
 import { campaignWords } from "../campaigns/timeline";
 import { ChannelIcon } from "../channel-icon";
 import { useDesk } from "../context";
-import { useShown } from "../desk";
-import { resultOf } from "../floor";
-import { nameIn } from "../house";
 import { KINDS, STATES } from "../inbox/words";
+import { useNames } from "../names";
 import { STATES as ORDER_STATES, useWords } from "../orders/words";
 import { When } from "../parts";
 
@@ -34,9 +33,9 @@ export function useIsShown(): (item: Item) => boolean {
 }
 
 export function Entry({ item }: { item: Item }): ReactElement {
-  const { directory, floor, person } = useDesk();
+  const { person } = useDesk();
   const { t, say, content } = useWords();
-  const house = useShown(directory.house);
+  const name = useNames();
   const { kind, id, category, state, agent, queue } = item;
 
   function describe(): [title: string, state: string, href: string | undefined] {
@@ -58,13 +57,13 @@ export function Entry({ item }: { item: Item }): ReactElement {
     if (kind !== "call") return [`${kind} ${id}`, state, undefined];
     const outcome = t(outcomeKey({ outcome: state, direction: category, failure: item.failure }));
     const title = t(category === "outbound" ? "timelineOutbound" : "timelineInbound");
-    return [title, resultOf(floor.get(), item) ?? outcome, mayOpen ? linkTo.call(id) : undefined];
+    // An archived call that cannot be read has only its last result.
+    const own = item.results ? item.results.find((of) => of.agent === agent) : item;
+    return [title, name.result(own?.disposition, own?.queue) || outcome, mayOpen ? linkTo.call(id) : undefined];
   }
 
   const [title, status, href] = describe();
-  const name = agent && nameIn(house, agent);
-  // The directory lacks people who only work on orders. The order's page names them.
-  const handlers = kind === "order" ? [name !== agent && name] : [floor.get().queues[queue ?? ""]?.name, name];
+  const handlers = [kind !== "order" && name("queue", queue), name("person", agent)];
   return (
     <li data-kind={kind}>
       <div className="timeline-title">
@@ -80,7 +79,8 @@ export function Entry({ item }: { item: Item }): ReactElement {
         {handlers.map((name) => (name ? ` · ${name}` : "")).join("")}
         {item.link === "inferred" && ` · ${t("linkInferred")}`}
       </div>
-      {item.text && <p>{content(item.note ?? item.text)}</p>}
+      <Results results={item.results} usual={agent} omitsUsual />
+      {item.text && !item.results && <p>{content(item.note ?? item.text)}</p>}
       {item.recordings.map((recording) => (
         <Recording key={recording} id={recording} />
       ))}

@@ -5,36 +5,37 @@ import { type ReactElement, useState } from "react";
 import { useNavigate } from "react-router";
 import type { CustomerView } from "tandem-client";
 
-import { Refused } from "../api";
-import { useDesk, useText } from "../context";
+import { useText } from "../context";
 import { ErasureReport } from "../jobs/erasure";
-import { isUnfinished, JOBS, type Job } from "../jobs/follow";
+import { isUnfinished } from "../jobs/follow";
 import { JobProgress } from "../jobs/progress";
-import { codeOf, useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { Head, Hint, Sheet } from "../parts";
-import { refresh, useGet } from "../query";
-import { customerPath } from "./links";
+import { useRead } from "../read";
+import { codeOf, Refused } from "../refused";
+import type { Call } from "../routes";
+import { useWrite } from "../write";
 
 const POLL_MS = 500;
 
 export function Erase({ customer, close }: { customer: CustomerView; close: () => void }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
   const navigate = useNavigate();
   const [isSure, setSure] = useState(false);
-  const { isBusy, error, does } = useWork();
+  const { run, isBusy, error } = useWrite({ isInline: true });
 
-  async function erase(): Promise<void> {
-    const path = customerPath(customer.id);
+  async function erase(call: Call): Promise<void> {
+    const { id, version } = customer;
     try {
-      const json = { version: customer.version };
-      const job = await api.ask<Job>(`${path}/erase?background=true`, { method: "POST", json });
-      void navigate(`/customers/${customer.id}?erasure=${job.id}`, { replace: true });
+      const job = await call("POST /customers/{id}/erase", {
+        path: { id },
+        query: { background: true },
+        json: { version },
+      });
+      if ("can_cancel" in job) void navigate(`/customers/${id}?erasure=${job.id}`, { replace: true });
     } catch (failure) {
       if (failure instanceof Refused && failure.body.reason?.code === "customer-in-call")
         throw new Error(t("eraseInCall"));
-      void refresh(path);
       throw codeOf(failure) === "conflict" ? new Error(t("customerChanged")) : failure;
     }
   }
@@ -47,7 +48,7 @@ export function Erase({ customer, close }: { customer: CustomerView; close: () =
       cancelText={t("cancel")}
       okText={t("eraseNow")}
       okButtonProps={{ danger: true, disabled: !isSure, loading: isBusy }}
-      onOk={() => does(erase)}
+      onOk={() => run(erase)}
     >
       <div className="customer-form">
         <p>{t("eraseGoes")}</p>
@@ -65,8 +66,11 @@ export function Erase({ customer, close }: { customer: CustomerView; close: () =
 export function ErasurePage({ number }: { number: string }): ReactElement {
   const { t } = useText();
   const [isOver, setOver] = useState(false);
-  const path = `${JOBS}/${encodeURIComponent(number)}`;
-  const { answer: job, error } = useGet<Job>(path, { everyMs: isOver ? undefined : POLL_MS });
+  const { answer: job, error } = useRead(
+    "GET /jobs/{job}",
+    { path: { job: Number(number) } },
+    { everyMs: isOver ? undefined : POLL_MS },
+  );
   const hasEnded = job ? !isUnfinished(job) : error !== undefined;
   if (hasEnded !== isOver) setOver(hasEnded);
   return (
@@ -78,7 +82,7 @@ export function ErasurePage({ number }: { number: string }): ReactElement {
         {!job && !error && <Spin />}
         <Wrong error={error} />
         {job && isUnfinished(job) && <JobProgress job={job} />}
-        {job?.state === "failed" && <Wrong error={job.error ? new Refused(job.error) : t("jobFailed")} />}
+        {job?.state === "failed" && <Wrong error={job.error ? new Refused(job.error) : t("o_failed")} />}
         {job?.state === "done" && <ErasureReport job={job} isWhole />}
         {job && <Hint>{t("eraseId", { id: job.about })}</Hint>}
       </Sheet>

@@ -168,7 +168,7 @@ export function CustomerFields({ values, base, change, remarks, invalid }: Props
         </div>
       </fieldset>
       {text("account", "account")}
-      {text("class", "customerKind")}
+      {text("class", "category")}
       {text("address", "customerAddress")}
       {defined.map(typedRow)}
       <fieldset>

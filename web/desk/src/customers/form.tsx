@@ -2,67 +2,50 @@
 
 import "./customers.css";
 
-import { Alert, App, Button, Drawer } from "antd";
+import { App, Button, Drawer } from "antd";
 import { type ReactElement, type ReactNode, useEffect, useId, useRef, useState } from "react";
 import type { CustomerView } from "tandem-client";
 
 import { linkTo, useNavigateIfShown } from "../address";
-import { type Api, Refused } from "../api";
 import { useDesk, useText } from "../context";
-import { newId, useDraft, useWork } from "../orders/asking";
-import { Wrong } from "../orders/parts";
-import { refresh } from "../query";
-import type { Page } from "../records";
+import { FormNotice, useForm } from "../form";
+import { isSame } from "../merge";
+import { useRead } from "../read";
+import { Cancelled, Refused } from "../refused";
 import { roleIn } from "../rights";
+import type { Call } from "../routes";
 import {
   bodyOf,
   type Contact,
   contactProblem,
-  isSame,
   type Problems,
   problemsOf,
-  rebased,
   TYPE_PROBLEMS,
   type Values,
   valuesOf,
 } from "./draft";
 import { CustomerFields } from "./fields";
-import { CUSTOMERS, customerPath, mergePath } from "./links";
+import { mergePath } from "./links";
 
 export type Customer = Partial<CustomerView>;
 
-interface Draft {
-  /** Chosen here for a new customer, so that a repeated request adds no second one. */
-  id: string;
-  version: number;
-  /** The values of that version. */
-  base: Values;
-  values: Values;
+function newCustomerId(): string {
+  return Array.from(crypto.getRandomValues(new Uint8Array(8)), (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-function draftOf(customer: Customer): Draft {
-  const random = Array.from(crypto.getRandomValues(new Uint8Array(8)), (byte) => byte.toString(16).padStart(2, "0"));
-  const values = valuesOf(customer);
-  return { id: customer.id ?? random.join(""), version: customer.version ?? 0, base: values, values };
-}
-
-async function find(api: Api, query: Record<string, string>): Promise<CustomerView[]> {
-  return (await api.ask<Page<CustomerView>>(`${CUSTOMERS}?${new URLSearchParams({ ...query, limit: "5" })}`)).items;
-}
-
-async function ownersOf(api: Api, { channel, address }: Contact): Promise<CustomerView[]> {
-  if (channel === "phone" || channel === "fax") return find(api, { number: address });
-  const wanted = address.trim().toLowerCase();
-  const found = await find(api, { q: address.trim() });
-  return found.filter(({ contacts }) => contacts.some((contact) => contact.address.toLowerCase() === wanted));
+async function ownersOf(call: Call, { channel, address }: Contact): Promise<CustomerView[]> {
+  const isNumber = channel === "phone" || channel === "fax";
+  const { items } = await call("GET /customers", { query: { [isNumber ? "number" : "q"]: address.trim(), limit: 5 } });
+  const isWanted = (contact: Contact): boolean => contact.address.toLowerCase() === address.trim().toLowerCase();
+  return items.filter(({ contacts }) => isNumber || contacts.some(isWanted));
 }
 
 /** The other customers who have one of the added contacts, by the contact's place in the form. */
-async function duplicatesOf(api: Api, { id, version, base, values }: Draft): Promise<Record<string, CustomerView>> {
+async function duplicatesOf(call: Call, stored: Customer, contacts: Contact[]): Promise<Record<string, CustomerView>> {
   const duplicates: Record<string, CustomerView> = {};
-  for (const [place, contact] of values.contacts.entries()) {
-    if (!contact.address.trim() || (version > 0 && base.contacts.some((old) => isSame(old, contact)))) continue;
-    const other = (await ownersOf(api, contact)).find((owner) => owner.id !== id);
+  for (const [place, contact] of contacts.entries()) {
+    if (!contact.address.trim() || (stored.version && stored.contacts?.some((old) => isSame(old, contact)))) continue;
+    const other = (await ownersOf(call, contact)).find((owner) => owner.id !== stored.id);
     if (other) duplicates[`contact-${place}`] = other;
   }
   return duplicates;
@@ -77,41 +60,45 @@ interface Props {
 }
 
 export default function CustomerForm({ customer, draftKey, close }: Props): ReactElement {
-  const { api, person } = useDesk();
+  const { person } = useDesk();
   const { t } = useText();
   const { modal } = App.useApp();
   const navigate = useNavigateIfShown();
   const formId = useId();
-  const form = useRef<HTMLFormElement>(null);
-  const { isBusy, error, does } = useWork();
-  const [first] = useState(() => draftOf(customer));
+  const element = useRef<HTMLFormElement>(null);
+  // A new customer turns out to be stored if an earlier attempt has arrived.
+  const [storedId, setStoredId] = useState(customer.id);
+  const stored = useRead("GET /customers/{id}", storedId ? { path: { id: storedId } } : undefined).answer ?? customer;
+  const base = valuesOf(stored);
   const owner = customer.id ?? customer.contacts?.[0]?.address ?? draftKey ?? customer.name;
-  const [kept, keep] = useDraft<Draft>(`customer.${owner}`);
+  const about = customer.id && `/customers/${customer.id}`;
+  // The draft of a new customer keeps their id, so that a repeated request adds no second one.
+  const form = useForm<Values & { id?: string }>({ name: `customer.${owner}`, saved: base, about });
+  const [offeredId] = useState(newCustomerId);
+  const { id = customer.id ?? offeredId, ...values } = form.value;
+  const { version = 0 } = stored;
   const [attempts, setAttempts] = useState(0);
   const [refused, setRefused] = useState<Problems>({});
   const [duplicates, setDuplicates] = useState<Record<string, CustomerView>>({});
-  const [isOutdated, setOutdated] = useState(false);
-  const draft = kept ?? first;
-  const { id, version, base, values } = draft;
   const isChanged = !isSame(values, base);
   const problems = { ...(attempts > 0 ? problemsOf(values) : {}), ...refused };
   const isWarned = Object.keys(duplicates).some((place) => place !== "account");
 
   useEffect(() => {
-    if (attempts > 0) form.current?.querySelector<HTMLElement>("[aria-invalid=true]")?.focus();
+    if (attempts > 0) element.current?.querySelector<HTMLElement>("[aria-invalid=true]")?.focus();
   }, [attempts]);
 
   function change(changes: Partial<Values>): void {
-    keep({ ...draft, values: { ...values, ...changes } });
+    form.change(customer.id ? changes : { ...changes, id });
     if (changes.fields) setRefused({});
     if (!changes.contacts && changes.account === undefined) return;
     setRefused({});
     setDuplicates({});
   }
 
-  function end(saved?: CustomerView): void {
-    keep(undefined);
-    close(saved);
+  function end(): void {
+    form.discard();
+    close();
   }
 
   function leave(): void {
@@ -119,67 +106,62 @@ export default function CustomerForm({ customer, draftKey, close }: Props): Reac
     else
       modal.confirm({
         title: t("customerLeave"),
-        okText: t("customerDiscard"),
+        okText: t("discardChanges"),
         okButtonProps: { danger: true },
         cancelText: t("customerGoOn"),
-        onOk: () => end(),
+        onOk: end,
       });
   }
 
+  /** Shows these beside their fields, and leaves the draft as it is. */
+  function stop(problems: Problems, others = duplicates): never {
+    setRefused(problems);
+    setDuplicates(others);
+    throw new Cancelled();
+  }
+
   /** Shows a refusal beside the field that caused it, or throws it in the page's language. */
-  async function explain(refusal: unknown): Promise<void> {
+  async function explain(call: Call, refusal: unknown): Promise<never> {
     if (!(refusal instanceof Refused)) throw refusal;
     const { code, message, reason } = refusal.body;
     const problem = TYPE_PROBLEMS[reason?.code ?? ""];
-    if (problem) {
-      // The field may have been defined or changed since the form was opened.
-      await refresh("/api/v1/customer-fields");
-      return setRefused({ [`typed-${encodeURIComponent(reason?.params["field"] ?? "")}`]: problem });
-    }
+    if (problem) stop({ [`typed-${encodeURIComponent(reason?.params["field"] ?? "")}`]: problem });
     if (code === "too-large") throw new Error(t("customerTooLarge"));
-    if (code === "conflict") return explainConflict();
+    if (code === "conflict") return explainConflict(call);
     const place = values.contacts.findIndex(({ address }) => message.includes(JSON.stringify(address.trim())));
     const contact = values.contacts[place];
     if (code !== "bad-request" || !contact) throw refusal;
-    setRefused({ [`contact-${place}`]: contactProblem(contact) });
+    stop({ [`contact-${place}`]: contactProblem(contact) });
   }
 
-  async function explainConflict(): Promise<void> {
+  async function explainConflict(call: Call): Promise<never> {
     const account = values.account.trim();
-    const owner = account ? (await find(api, { account, linear: "true" })).find((other) => other.id !== id) : undefined;
-    if (owner) {
-      setRefused({ account: "customerAccountTaken" });
-      return setDuplicates({ account: owner });
-    }
-    const latest = await api.ask<CustomerView>(`${customerPath(id)}?linear=true`).catch((failure: unknown) => {
+    const found = account ? (await call("GET /customers", { query: { account, linear: true } })).items : [];
+    const owner = found.find((other) => other.id !== id);
+    if (owner) stop({ account: "customerAccountTaken" }, { account: owner });
+    await call("GET /customers/{id}", { path: { id }, query: { linear: true } }).catch((failure: unknown) => {
       if (!(failure instanceof Refused) || failure.body.code !== "not-found") throw failure;
       throw new Error(t(failure.body.reason?.code === "customer-merged" ? "customerWasMerged" : "customerGoneHint"));
     });
-    keep({ ...draftOf(latest), values: rebased(base, values, valuesOf(latest)) });
-    setOutdated(true);
+    setStoredId(id);
+    throw new Error(t("customerOutdated"));
   }
 
-  async function save(mergeWith?: CustomerView): Promise<void> {
-    if (Object.keys(problemsOf(values)).length > 0) return;
-    if (!isWarned && !mergeWith) {
-      const found = await duplicatesOf(api, draft);
-      if (Object.keys(found).length > 0) return setDuplicates(found);
-    }
+  async function save(call: Call, mergeWith?: CustomerView): Promise<void> {
+    if (Object.keys(problemsOf(values)).length > 0) stop(refused);
+    const found = isWarned || mergeWith ? {} : await duplicatesOf(call, { ...stored, id }, values.contacts);
+    if (Object.keys(found).length > 0) stop(refused, found);
     // Two customers cannot share an account number. The merge brings it over.
     const account = mergeWith && mergeWith === duplicates["account"] ? base.account : values.account;
     const json = bodyOf({ ...values, account }, version);
-    try {
-      const saved = await api.ask<CustomerView>(`${customerPath(id)}?command=${newId()}`, { method: "PUT", json });
-      void refresh(CUSTOMERS);
-      end(saved);
-      if (mergeWith) navigate(version > 0 ? mergePath(id, mergeWith.id) : mergePath(mergeWith.id, id));
-    } catch (refusal) {
-      await explain(refusal);
-    }
+    close(
+      await call("PUT /customers/{id}", { path: { id }, json }).catch((refusal: unknown) => explain(call, refusal)),
+    );
+    if (mergeWith) navigate(version > 0 ? mergePath(id, mergeWith.id) : mergePath(mergeWith.id, id));
   }
 
   const submit = (mergeWith?: CustomerView): void =>
-    does(() => save(mergeWith).finally(() => setAttempts((count) => count + 1)));
+    void form.submit((_, call) => save(call, mergeWith)).then(() => setAttempts((count) => count + 1));
 
   const remarks: Record<string, ReactNode> = {};
   for (const [place, problem] of Object.entries(problems)) remarks[place] = t(problem);
@@ -204,14 +186,14 @@ export default function CustomerForm({ customer, draftKey, close }: Props): Reac
       onClose={leave}
       mask={{ closable: !isChanged }}
       extra={
-        <Button type="primary" htmlType="submit" form={formId} loading={isBusy}>
-          {t(isWarned ? "customerSaveAnyway" : "keep")}
+        <Button type="primary" htmlType="submit" form={formId} loading={form.isBusy}>
+          {t(isWarned ? "saveAnyway" : "keep")}
         </Button>
       }
     >
       <form
         id={formId}
-        ref={form}
+        ref={element}
         className="customer-form"
         noValidate
         onSubmit={(event) => {
@@ -221,8 +203,7 @@ export default function CustomerForm({ customer, draftKey, close }: Props): Reac
           submit();
         }}
       >
-        {isOutdated && <Alert type="warning" showIcon title={t("customerOutdated")} />}
-        <Wrong error={error} />
+        <FormNotice form={form} />
         <CustomerFields values={values} base={base} change={change} remarks={remarks} invalid={Object.keys(problems)} />
       </form>
     </Drawer>

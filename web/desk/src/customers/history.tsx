@@ -8,10 +8,8 @@ import type { Http } from "tandem-client";
 
 import { useText } from "../context";
 import { Hint } from "../parts";
-import { type Fetched, useGet } from "../query";
-import type { Page } from "../records";
+import { type Read, useRead } from "../read";
 import { Entry, type Item, itemKey, useIsShown } from "./entry";
-import { customerPath } from "./links";
 
 /** Items that are shown before "Show more". */
 const FIRST = 8;
@@ -19,15 +17,12 @@ const FIRST = 8;
 /** Items that the server sends at most. */
 const PAGE = 100;
 
-export type Whose = { conversation: string } | { customer: string } | { phone: string };
-
-function historyPath(whose: Whose): string {
-  return `/api/v1/history?${new URLSearchParams(whose)}`;
-}
+export type Whose = { conversation: string | number } | { customer: string } | { phone: string };
 
 /** What is linked to a conversation or a number, and the customer whom it leads to. */
-export function useHistory(of: Whose | undefined): Fetched<Http.CustomerHistory> {
-  return useGet(of && historyPath(of));
+export function useHistory(of: Whose | undefined): Read<Http.CustomerHistory> {
+  const query = of && "conversation" in of ? { conversation: Number(of.conversation) } : of;
+  return useRead("GET /history", query && { query });
 }
 
 interface Props {
@@ -39,10 +34,14 @@ interface Props {
 export function History({ of, besideCall }: Props): ReactElement {
   const { t } = useText();
   const [showsAll, setShowsAll] = useState(false);
-  const path = of && ("customer" in of ? `${customerPath(of.customer)}/timeline` : historyPath(of));
-  const { answer, error, isFetching } = useGet<Page<Item>>(path);
+  const id = of && "customer" in of ? of.customer : undefined;
+  const timeline = useRead("GET /customers/{id}/timeline", id ? { path: { id } } : undefined);
+  const history = useHistory(id ? undefined : of);
+  const { answer, error } = id ? timeline : history;
   const isBeside = ({ kind, id }: Item): boolean =>
-    kind === "conversation" ? of !== undefined && "conversation" in of && id === of.conversation : id === besideCall;
+    kind === "conversation"
+      ? of !== undefined && "conversation" in of && id === `${of.conversation}`
+      : id === besideCall;
   const isShown = useIsShown();
   const all = answer?.items.filter((item) => isShown(item) && !isBeside(item)) ?? [];
   return (
@@ -50,7 +49,7 @@ export function History({ of, besideCall }: Props): ReactElement {
       <h3>{t("contactsAll")}</h3>
       {error && <Hint>{error}</Hint>}
       {answer?.older_missing && <Hint>{t("olderMissing")}</Hint>}
-      {all.length === 0 && !error && !isFetching && <Hint>{t("contactsNone")}</Hint>}
+      {all.length === 0 && (answer || !of) && <Hint>{t("contactsNone")}</Hint>}
       <ul className="timeline">
         {all.slice(0, showsAll ? undefined : FIRST).map((item) => (
           <Entry key={itemKey(item)} item={item} />
@@ -58,7 +57,7 @@ export function History({ of, besideCall }: Props): ReactElement {
       </ul>
       {!showsAll && FIRST < all.length && (
         <Button size="small" onClick={() => setShowsAll(true)}>
-          {t("showMoreRows")}
+          {t("showMore")}
         </Button>
       )}
       {showsAll && answer?.items.length === PAGE && <Hint>{t("timelineCut")}</Hint>}

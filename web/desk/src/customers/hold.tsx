@@ -1,19 +1,15 @@
 // Puts a customer and their recordings on legal hold, which protects their data from retention and erasure, or releases them.
 
-import { useQuery } from "@tanstack/react-query";
 import { Button, Input, Modal, Spin } from "antd";
-import { type ReactElement, type ReactNode, useId, useState } from "react";
-import type { CustomerView, Http } from "tandem-client";
+import { type ReactElement, type ReactNode, useEffect, useId, useState } from "react";
+import type { CustomerView } from "tandem-client";
 
-import type { Api } from "../api";
 import { useDesk, useText } from "../context";
-import { useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { Mark, When } from "../parts";
-import type { Page } from "../records";
-import { customerPath } from "./links";
-
-const RECORDINGS = "/api/v1/recordings";
+import { useRead } from "../read";
+import type { Call } from "../routes";
+import { useWrite } from "../write";
 
 class OlderMissing extends Error {}
 
@@ -23,34 +19,38 @@ interface Item {
   held: { reason?: string | null } | null | undefined;
 }
 
+type Page<T> = { items: T[]; next?: string | null; older_missing?: boolean };
+
 /** The items of every page of a list. It fails if some are missing, because a hold must not skip any. */
-async function* pagesOf<T>(api: Api, path: string, query: Record<string, string> = {}): AsyncGenerator<T> {
-  let after: string | null | undefined;
+async function* itemsOf<T>(read: (after: string | null) => Promise<Page<T>>): AsyncGenerator<T> {
+  let after: string | null = null;
   do {
-    const page = await api.ask<Page<T>>(`${path}?${new URLSearchParams({ ...query, ...(after && { after }) })}`);
+    const page = await read(after);
     if (page.older_missing) throw new OlderMissing();
     yield* page.items;
-    after = page.next;
+    after = page.next ?? null;
   } while (after);
 }
 
 /** The list of recordings has no voicemail, so its hold is read from the access log, which has the newest entry first. */
-async function voicemailHold(api: Api, recording: string): Promise<Item["held"]> {
-  for await (const access of pagesOf<Http.AccessView>(api, "/api/v1/access", { recording }))
+async function voicemailHold(call: Call, recording: string): Promise<Item["held"]> {
+  for await (const access of itemsOf((after) => call("GET /access", { query: { recording, after } })))
     if (!access.refused && ["hold", "release"].includes(access.action))
       return access.action === "hold" ? { reason: access.detail ?? null } : undefined;
   return undefined;
 }
 
 /** All recordings and voicemail in the customer's timeline, with their holds. */
-async function recordingsOf(api: Api, id: string): Promise<Item[]> {
+async function recordingsOf(call: Call, id: string): Promise<Item[]> {
   const all: Item[] = [];
-  for await (const call of pagesOf<Http.TimelineItem>(api, `${customerPath(id)}/timeline`)) {
-    if (call.recordings.length === 0) continue;
-    const { items } = await api.ask<Page<Http.Kept>>(`${RECORDINGS}?call=${call.id}`);
-    for (const recording of call.recordings) {
+  for await (const entry of itemsOf((after) =>
+    call("GET /customers/{id}/timeline", { path: { id }, query: { after } }),
+  )) {
+    if (entry.recordings.length === 0) continue;
+    const { items } = await call("GET /recordings", { query: { call: entry.id } });
+    for (const recording of entry.recordings) {
       const listed = items.find((item) => item.recording === recording);
-      all.push({ recording, at: call.at, held: listed ? listed.held : await voicemailHold(api, recording) });
+      all.push({ recording, at: entry.at, held: listed ? listed.held : await voicemailHold(call, recording) });
     }
   }
   return all;
@@ -73,48 +73,47 @@ export function LegalHold({ customer, close }: { customer: CustomerView; close: 
   const { t } = useText();
   const reasonId = useId();
   const [reason, setReason] = useState("");
-  const { isBusy, error, does } = useWork();
-  const recordings = useQuery({ queryKey: ["holds", customer.id], queryFn: () => recordingsOf(api, customer.id) });
-  const path = `${customerPath(customer.id)}/hold`;
-  const own = useQuery({
-    queryKey: ["customer-hold", customer.id],
-    queryFn: () => api.ask<{ held?: Item["held"] }>(path),
-  });
-  const customerHold = own.data?.held;
-  const all = recordings.data ?? [];
-  const mayPlace = own.isSuccess && !customerHold && !recordings.isPending;
-  const [held, free] = [all.filter((one) => one.held), all.filter((one) => !one.held)];
+  const { run, isBusy, failure } = useWrite({ isInline: true });
+  const path = { id: customer.id };
+  const own = useRead("GET /customers/{id}/hold", { path });
+  const customerHold = own.answer?.held;
+  const [recordings, setRecordings] = useState<{ all: Item[]; failure?: unknown }>();
+  // The list takes a request for each call, so it is read only at first and after each action.
+  useEffect(() => {
+    if (isBusy) return;
+    const failed = (failure: unknown): void => setRecordings({ all: [], failure });
+    recordingsOf(api.call, customer.id).then((all) => setRecordings({ all }), failed);
+  }, [api, customer.id, isBusy]);
+  const all = recordings?.all ?? [];
+  const mayPlace = own.answer && !customerHold && recordings;
+  const problem = failure ?? own.error ?? recordings?.failure;
+  const current = (call: Call): Promise<Item[]> | Item[] =>
+    recordings?.failure ? [] : recordingsOf(call, customer.id);
 
   /** A recording's own hold also keeps it from being compressed, and works before an upgrade is final. */
-  async function place(): Promise<void> {
-    const json: Http.Why = { reason: reason.trim() };
-    try {
-      for (const { recording } of free) await api.ask(`${RECORDINGS}/${recording}/hold`, { method: "POST", json });
-      await api.ask(path, { method: "PUT", json });
-    } finally {
-      await Promise.all([own.refetch(), recordings.refetch()]);
-    }
+  async function place(call: Call): Promise<void> {
+    const json = { reason: reason.trim() };
+    for (const { recording: id, held } of await current(call))
+      if (!held) await call("POST /recordings/{id}/hold", { path: { id }, json });
+    await call("PUT /customers/{id}/hold", { path, json });
   }
 
-  async function release(): Promise<void> {
-    try {
-      if (customerHold) await api.ask(path, { method: "DELETE" });
-      for (const { recording } of held) await api.ask(`${RECORDINGS}/${recording}/hold`, { method: "DELETE" });
-    } finally {
-      await Promise.all([own.refetch(), recordings.refetch()]);
-    }
+  async function release(call: Call): Promise<void> {
+    if (customerHold) await call("DELETE /customers/{id}/hold", { path });
+    for (const { recording: id, held } of await current(call))
+      if (held) await call("DELETE /recordings/{id}/hold", { path: { id } });
   }
 
   const footer = (
     <div className="row" style={{ justifyContent: "flex-end" }}>
       <Button onClick={close}>{t("done")}</Button>
-      {(customerHold || held.length > 0) && (
-        <Button danger disabled={isBusy} onClick={() => does(release)}>
+      {(customerHold || all.some(({ held }) => held)) && (
+        <Button danger disabled={isBusy} onClick={() => run(release)}>
           {t("holdRelease")}
         </Button>
       )}
       {mayPlace && (
-        <Button type="primary" loading={isBusy} disabled={!reason.trim()} onClick={() => does(place)}>
+        <Button type="primary" loading={isBusy} disabled={!reason.trim()} onClick={() => run(place)}>
           {t("holdPlace")}
         </Button>
       )}
@@ -124,9 +123,9 @@ export function LegalHold({ customer, close }: { customer: CustomerView; close: 
     <Modal open title={t("holdTitle")} onCancel={close} footer={footer}>
       <div className="customer-form">
         <p>{t("holdHint")}</p>
-        {recordings.isPending && <Spin />}
+        {!recordings && <Spin />}
         <ul className="customer-lines">
-          {own.isSuccess && <HoldLine hold={customerHold}>{customer.name}</HoldLine>}
+          {own.answer && <HoldLine hold={customerHold}>{customer.name}</HoldLine>}
           {all.map(({ recording, at, held: hold }) => (
             <HoldLine key={recording} hold={hold ?? customerHold}>
               {t("callRecording")} <When at={at} />
@@ -139,11 +138,7 @@ export function LegalHold({ customer, close }: { customer: CustomerView; close: 
             <Input id={reasonId} maxLength={80} value={reason} onChange={(event) => setReason(event.target.value)} />
           </div>
         )}
-        <Wrong
-          error={
-            error ?? own.error ?? (recordings.error instanceof OlderMissing ? t("olderMissing") : recordings.error)
-          }
-        />
+        <Wrong error={problem instanceof OlderMissing ? t("olderMissing") : problem} />
       </div>
     </Modal>
   );

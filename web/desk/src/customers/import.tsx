@@ -1,44 +1,34 @@
 // Brings customers in from a file: first it says what each column becomes and what is wrong, then it changes something.
 
 import { Alert, App, Button, Drawer, Flex, Table, Upload } from "antd";
-import { useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
-import { wrong } from "../desk";
 import { FilePreview } from "../imports/preview";
 import { IMPORT_WITHIN_MS, SPREADSHEETS, useSpreadsheet } from "../imports/spreadsheet";
 import { useJob } from "../jobs/follow";
 import { JobProgress } from "../jobs/progress";
 import { Figure, Hint, Sheet } from "../parts";
+import { useWrite } from "../write";
 import { saveAs } from "./save";
 
-export default function ImportFile({ close }: { close: (isDone: boolean) => void }) {
+export default function ImportFile({ close }: { close: () => void }) {
   const { job, run } = useJob();
   const { t } = useText();
   const { message } = App.useApp();
-  const sheet = useSpreadsheet<Http.Imported>("/api/v1/customers/import?skip_bad=true", 32);
+  const sheet = useSpreadsheet("POST /customers/import", { query: { skip_bad: true } }, 32);
   const { file, report: trial } = sheet;
-  const [fault, setFault] = useState<string>();
-  const [isBusy, setBusy] = useState(false);
+  const { run: write, isBusy, error: fault, clearError } = useWrite({ isInline: true });
 
-  async function send(body: File) {
-    setBusy(true);
-    setFault(undefined);
-    try {
-      const done = await run<Http.Imported>(sheet.path, body, IMPORT_WITHIN_MS);
-      void message.success(t("importedNow", { added: done.added, changed: done.changed }));
-      close(true);
-    } catch (error) {
-      setFault(wrong(error));
-    } finally {
-      setBusy(false);
-    }
+  async function send() {
+    const done = await run("POST /customers/import", sheet.input!, IMPORT_WITHIN_MS);
+    void message.success(t("importedNow", { added: done.added, changed: done.changed }));
+    close();
   }
 
   function choose(chosen: File) {
     sheet.choose(chosen);
-    setFault(undefined);
+    clearError();
     // It is sent by us, and not by the component.
     return false;
   }
@@ -46,8 +36,8 @@ export default function ImportFile({ close }: { close: (isDone: boolean) => void
   const count = trial ? trial.added + trial.changed : 0;
   return (
     <Drawer
-      open size={760} title={t("importCustomers")} onClose={() => close(false)}
-      extra={trial && <Button type="primary" loading={isBusy} disabled={count === 0} onClick={() => void send(file!)}>{count ? t("importNow", { count }) : t("importNothing")}</Button>}
+      open size={760} title={t("importCustomers")} onClose={close}
+      extra={trial && <Button type="primary" loading={isBusy} disabled={count === 0} onClick={() => write(send)}>{count ? t("importNow", { count }) : t("importNothing")}</Button>}
     >
       <Flex vertical gap={16}>
         <Upload.Dragger accept={`${SPREADSHEETS},.vcf`} showUploadList={false} beforeUpload={choose} disabled={isBusy}>

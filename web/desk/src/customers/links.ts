@@ -1,20 +1,8 @@
-// Where customers are, in the API and at the desk.
+// Where customers are at the desk, and how calls are linked to them.
 
-import type { ErrorBody, Http } from "tandem-client";
+import type { Http } from "tandem-client";
 
-import { Refused } from "../api";
-import { queries } from "../query";
 import type { Key } from "../text";
-
-export const CUSTOMERS = "/api/v1/customers";
-
-export function customerPath(id: string): string {
-  return `${CUSTOMERS}/${encodeURIComponent(id)}`;
-}
-
-export function callCustomerPath(call: string): string {
-  return `/api/v1/calls/${encodeURIComponent(call)}/customer`;
-}
 
 export const LINK_SOURCES: Record<Http.LinkSource, Key> = {
   number: "linkByNumber",
@@ -25,12 +13,6 @@ export const LINK_SOURCES: Record<Http.LinkSource, Key> = {
   shared: "linkShared",
   erased: "customerErased",
 };
-
-/** Why the server refused `useGet(path)`, if it did. */
-export function refusalOf(path: string | undefined): ErrorBody | undefined {
-  const error = queries.getQueryState([path])?.error;
-  return error instanceof Refused ? error.body : undefined;
-}
 
 /** Whether a number can lead to a customer: it is neither hidden nor the pseudonym of an erased person. */
 export function isTraceable(number: string): boolean {

@@ -9,12 +9,10 @@ import { Callable } from "../agent/callable";
 import { Avatar } from "../avatar";
 import { useDesk, useText } from "../context";
 import { ExportButton } from "../export-button";
-import { usePages } from "../paging";
 import { Head, Sheet, Vacant } from "../parts";
-import { refresh } from "../query";
+import { usePagedRead } from "../read";
 import { roleIn } from "../rights";
 import CustomerForm from "./form";
-import { CUSTOMERS } from "./links";
 import { More } from "./more";
 
 const ImportFile = lazy(() => import("./import"));
@@ -29,9 +27,11 @@ export function CustomerList(): ReactElement {
   // Agents search for customers, but may not list all of them.
   const mayBrowse = roleIn(person, "customers") !== "agent";
   const order = sort === "name" ? "name" : "newest";
-  const query = new URLSearchParams({ order, limit: "50", ...(q && { q }) });
-  const found = usePages<CustomerView>(q || mayBrowse ? `${CUSTOMERS}?${query}` : undefined);
-  const isEmpty = found.items?.length === 0 && !found.isFetching;
+  const found = usePagedRead(
+    "GET /customers",
+    q || mayBrowse ? { query: { order, limit: 50, q: q || null } } : undefined,
+  );
+  const isEmpty = found.items?.length === 0;
   const closeDialog = (): void => setFilters({ dialog: undefined }, { replace: true });
 
   const add = (type: "primary" | "default"): ReactElement => (
@@ -47,7 +47,7 @@ export function CustomerList(): ReactElement {
           <ExportButton
             name="customers"
             disabled={isEmpty && !q}
-            file={() => api.file(`${CUSTOMERS}/export?format=xlsx`)}
+            file={() => api.download("GET /customers/export", { query: { format: "xlsx" } })}
           />
         )}
         {mayBrowse && importFile}
@@ -95,12 +95,7 @@ export function CustomerList(): ReactElement {
       )}
       {dialog === "import" && mayBrowse && (
         <Suspense>
-          <ImportFile
-            close={(isDone) => {
-              closeDialog();
-              if (isDone) void refresh(CUSTOMERS);
-            }}
-          />
+          <ImportFile close={closeDialog} />
         </Suspense>
       )}
     </>
@@ -114,7 +109,7 @@ function Rows({ customers }: { customers: CustomerView[] }): ReactElement {
       <table className="list customer-list">
         <thead>
           <tr>
-            {(["name", "customerContacts", "account", "customerKind", "note"] as const).map((key) => (
+            {(["name", "customerContacts", "account", "category", "note"] as const).map((key) => (
               <th key={key}>{t(key)}</th>
             ))}
           </tr>

@@ -6,40 +6,38 @@ import { useNavigate } from "react-router";
 import type { CustomerView } from "tandem-client";
 
 import { useFilters } from "../address";
-import { useDesk, useText } from "../context";
-import { codeOf, useWork } from "../orders/asking";
+import { useText } from "../context";
 import { Wrong } from "../orders/parts";
-import { refresh, useGet } from "../query";
-import { CUSTOMERS, customerPath, mergePath, refusalOf } from "./links";
+import { useRead } from "../read";
+import { codeOf } from "../refused";
+import type { Call } from "../routes";
+import { useWrite } from "../write";
+import { mergePath } from "./links";
 import { CustomerPicker } from "./picker";
 import { useFacts } from "./typed";
 
-const WORDS = { search: "mergeFind", choose: "mergeCompare", nobody: "mergeNobody" } as const;
+const WORDS = { search: "mergeFind", choose: "compare", nobody: "mergeNobody" } as const;
 
 export function Merge({ customer, close }: { customer: CustomerView; close: () => void }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
   const { message } = App.useApp();
   const navigate = useNavigate();
   const [{ duplicate: id }, setFilters] = useFilters();
-  const fetched = useGet<CustomerView>(id ? customerPath(id) : undefined);
+  const fetched = useRead("GET /customers/{id}", id ? { path: { id } } : undefined);
   const duplicate = fetched.answer?.id === customer.id ? undefined : fetched.answer;
-  const { isBusy, error, does } = useWork();
+  const { run, isBusy, error } = useWrite({ isInline: true });
   const choose = (chosen?: string): void => setFilters({ duplicate: chosen }, { replace: true });
 
-  async function merge({ id: other, version, name }: CustomerView): Promise<void> {
+  async function merge(call: Call, { id: other, version, name }: CustomerView): Promise<void> {
     const json = { version: customer.version, duplicate: other, duplicate_version: version };
     try {
-      await api.ask(`${customerPath(customer.id)}/merge`, { method: "POST", json, within: 60_000 });
+      await call("POST /customers/{id}/merge", { path: { id: customer.id }, json }, { timeoutMs: 60_000 });
     } catch (failure) {
       if (codeOf(failure) === "too-large") throw new Error(t("mergeTooLarge"));
-      if (codeOf(failure) !== "conflict") throw failure;
-      await refresh(CUSTOMERS);
-      throw new Error(t("customerChanged"));
+      throw codeOf(failure) === "conflict" ? new Error(t("customerChanged")) : failure;
     }
     close();
     void message.success(t("mergeDone", { name }));
-    void refresh(customerPath(customer.id));
   }
 
   return (
@@ -51,7 +49,7 @@ export function Merge({ customer, close }: { customer: CustomerView; close: () =
       cancelText={t("cancel")}
       okText={t("mergeNow")}
       okButtonProps={{ danger: true, disabled: !duplicate, loading: isBusy }}
-      onOk={() => duplicate && does(() => merge(duplicate))}
+      onOk={() => duplicate && run((call) => merge(call, duplicate))}
     >
       <div className="customer-form">
         {duplicate ? (
@@ -66,13 +64,11 @@ export function Merge({ customer, close }: { customer: CustomerView; close: () =
             </div>
           </>
         ) : (
-          (!id || !fetched.isFetching) && (
+          (!id || fetched.answer || fetched.error) && (
             <CustomerPicker initial={customer.name} except={customer.id} words={WORDS} choose={choose} />
           )
         )}
-        <Wrong
-          error={error ?? (id && refusalOf(customerPath(id))?.code === "not-found" ? t("customerGone") : fetched.error)}
-        />
+        <Wrong error={error ?? (codeOf(fetched.failure) === "not-found" ? t("customerGone") : fetched.error)} />
       </div>
     </Modal>
   );
@@ -114,7 +110,7 @@ function Comparison({ stays, duplicate }: { stays: CustomerView; duplicate: Cust
         {row(t("name"), ({ name }) => name)}
         {row(t("customerContacts"), ({ contacts }) => contacts.map(({ address }) => address).join("\n"), true)}
         {row(t("account"), ({ account }) => account)}
-        {row(t("customerKind"), (customer) => customer.class)}
+        {row(t("category"), (customer) => customer.class)}
         {row(t("customerAddress"), ({ address }) => address)}
         {Object.entries({ ...stays.fields, ...duplicate.fields }).map(fieldRow)}
         {row(t("note"), ({ note }) => note, true)}

@@ -5,7 +5,7 @@ import type { ReactElement } from "react";
 
 import { useText } from "../context";
 import { Wrong } from "../orders/parts";
-import type { Paged } from "../paging";
+import type { Paged } from "../read";
 
 export function More({ of }: { of: Paged<unknown> }): ReactElement {
   const { t } = useText();
@@ -17,7 +17,7 @@ export function More({ of }: { of: Paged<unknown> }): ReactElement {
       <Wrong error={isOlderMissing && t("olderMissing")} />
       {more && (
         <Button style={{ marginTop: 16 }} loading={isFetching} onClick={more}>
-          {t("showMoreRows")}
+          {t("showMore")}
         </Button>
       )}
     </>

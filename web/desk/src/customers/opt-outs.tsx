@@ -4,27 +4,24 @@ import { Button } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { useInboxSetup } from "../inbox/asking";
-import { useWork } from "../orders/asking";
+import { useText } from "../context";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { Hint, Mark, Sheet } from "../parts";
-import { refresh, useGet } from "../query";
-import { customerPath } from "./links";
+import { useRead } from "../read";
+import { useWrite } from "../write";
 
 export function OptOuts({ id }: { id: string }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
-  const channels = useInboxSetup()?.channels;
-  const path = `${customerPath(id)}/opt-outs`;
-  const { answer, error } = useGet<Http.OptOut[]>(path);
-  const work = useWork();
+  const named = useNames();
+  const { answer, error } = useRead("GET /customers/{id}/opt-outs", { path: { id } });
+  const work = useWrite({ isInline: true });
 
   function row({ channel, address, opted_out }: Http.OptOut): ReactElement {
-    const name = channels?.find((one) => one.id === channel)?.name || channel;
+    const name = named("channel", channel);
     const action = t(opted_out ? "optIn" : "optOut");
     const json = { channel, address, opted_out: !opted_out };
-    const toggle = (): void => work.does(() => api.ask(path, { method: "PUT", json }).then(() => refresh(path)));
+    const toggle = (): void => void work.run((call) => call("PUT /customers/{id}/opt-outs", { path: { id }, json }));
     return (
       <li key={`${channel} ${address}`}>
         <div>

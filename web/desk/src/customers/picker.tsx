@@ -4,13 +4,11 @@ import "./customers.css";
 
 import { Button, Input } from "antd";
 import { type ReactElement, useState } from "react";
-import type { CustomerView } from "tandem-client";
 
 import { useText } from "../context";
-import { usePages } from "../paging";
 import { Hint } from "../parts";
+import { usePagedRead } from "../read";
 import type { Key } from "../text";
-import { CUSTOMERS } from "./links";
 import { More } from "./more";
 
 interface Props {
@@ -25,7 +23,7 @@ interface Props {
 export function CustomerPicker({ initial, except, words, choose }: Props): ReactElement {
   const { t } = useText();
   const [q, setQ] = useState(initial);
-  const found = usePages<CustomerView>(q ? `${CUSTOMERS}?${new URLSearchParams({ q, limit: "8" })}` : undefined);
+  const found = usePagedRead("GET /customers", q ? { query: { q, limit: 8 } } : undefined);
   const others = found.items?.filter(({ id }) => id !== except);
   return (
     <div>

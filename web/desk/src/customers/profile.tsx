@@ -1,27 +1,28 @@
 // One customer: their details, their timeline, and what can be done for them.
 
 import { Button, Spin } from "antd";
-import { lazy, type ReactElement, type ReactNode, Suspense, useEffect } from "react";
-import { Navigate } from "react-router";
+import { lazy, type ReactElement, Suspense, useEffect } from "react";
+import { useNavigate } from "react-router";
 import type { CustomerView } from "tandem-client";
 
 import { useFilters } from "../address";
 import { Callable } from "../agent/callable";
 import { useModule } from "../branding";
-import { useDesk, useFloor, useText } from "../context";
+import { useDesk, useText } from "../context";
+import { useDrafts } from "../form";
 import { Wrong } from "../orders/parts";
-import { usePages } from "../paging";
 import { Head, Hint, Sheet, Vacant } from "../parts";
-import { refresh, useGet } from "../query";
+import { usePagedRead, useRead } from "../read";
+import { Refused } from "../refused";
 import { isAtLeast } from "../rights";
+import { type Fact, Facts } from "../sales/parts";
 import { CustomerValue } from "../sales/value";
 import { Actions } from "./actions";
 import { CHANNELS } from "./draft";
-import { Entry, type Item, itemKey, useIsShown } from "./entry";
+import { Entry, itemKey, useIsShown } from "./entry";
 import { Erase } from "./erase";
 import CustomerForm from "./form";
 import { LegalHold } from "./hold";
-import { customerPath, refusalOf } from "./links";
 import { Merge } from "./merge";
 import { More } from "./more";
 import { OptOuts } from "./opt-outs";
@@ -29,8 +30,17 @@ import { useFacts } from "./typed";
 
 const CustomerLeads = lazy(async () => ({ default: (await import("../campaigns/leads/customer")).CustomerLeads }));
 
-/** The record of a call can be read this long after the call has ended. */
-const RECORD_DELAY_MS = 1_000;
+/** Leads to the customer that a duplicate was merged into. An unsaved edit of the duplicate goes along. */
+function Merged({ from, into }: { from: string; into: string }): undefined {
+  const [drafts, navigate] = [useDrafts(), useNavigate()];
+  useEffect(() => {
+    const { [`customer.${from}`]: draft, [`customer.${into}`]: other } = drafts.all.get();
+    const path = `/customers/${into}`;
+    if (draft && !other) drafts.set(`customer.${into}`, { ...draft, about: path, hash: `#${path}?dialog=edit` });
+    drafts.drop(`customer.${from}`);
+    void navigate(draft ? `${path}?dialog=edit` : path, { replace: true });
+  }, [drafts, navigate, from, into]);
+}
 
 export function Profile({ id }: { id: string }): ReactElement {
   const hasSales = useModule("sales");
@@ -39,9 +49,9 @@ export function Profile({ id }: { id: string }): ReactElement {
   const seesLeads = useModule("campaigns") && isAtLeast(person, "supervisor", "campaigns");
   const { t } = useText();
   const [{ dialog }, setFilters] = useFilters();
-  const { answer: customer, error } = useGet<CustomerView>(customerPath(id));
-  const { code, reason } = refusalOf(customerPath(id)) ?? {};
-  if (reason?.code === "customer-merged") return <Navigate replace to={`/customers/${reason.params["into"]}`} />;
+  const { answer: customer, error, failure } = useRead("GET /customers/{id}", { path: { id } });
+  const { code, reason } = failure instanceof Refused ? failure.body : {};
+  if (reason?.code === "customer-merged") return <Merged from={id} into={reason.params["into"] ?? ""} />;
   if (code === "not-found" || code === "bad-request")
     return (
       <>
@@ -83,57 +93,36 @@ function Details({ customer }: { customer: CustomerView }): ReactElement {
   const { t } = useText();
   const [, setFilters] = useFilters();
   const factsOf = useFacts();
-  const fact = (key: string, label: string, value: ReactNode): ReactNode =>
-    value ? (
-      <div key={key}>
-        <dt>{label}</dt>
-        <dd>{value}</dd>
-      </div>
-    ) : null;
-  const facts = [
-    ...customer.contacts.map(({ channel, address }) =>
-      fact(
-        `${channel} ${address}`,
+  const facts: Fact[] = [
+    ...customer.contacts.map(
+      ({ channel, address }): Fact => [
         t(CHANNELS[channel]),
-        channel === "phone" ? <Callable number={address} /> : address,
-      ),
+        channel === "phone" ? <Callable key={address} number={address} /> : address,
+      ],
     ),
-    fact("account", t("account"), customer.account),
-    fact("class", t("customerKind"), customer.class),
-    fact("address", t("customerAddress"), customer.address),
-    ...factsOf(customer.fields).map(([name, value], place) => fact(`field ${place}`, name, value)),
-    fact("note", t("note"), customer.note),
+    [t("account"), customer.account],
+    [t("category"), customer.class],
+    [t("customerAddress"), customer.address],
+    ...factsOf(customer.fields),
+    [t("note"), customer.note],
   ];
   const edit = (
     <Button size="small" onClick={() => setFilters({ dialog: "edit" })}>
-      {t("customerEditShort")}
+      {t("edit")}
     </Button>
   );
   return (
     <Sheet title={t("customerDetails")} extra={edit} data-testid="details">
-      {facts.some(Boolean) ? <dl className="customer-facts">{facts}</dl> : <Hint>{t("customerNoDetails")}</Hint>}
+      {facts.some(([, value]) => value) ? <Facts of={facts} /> : <Hint>{t("customerNoDetails")}</Hint>}
     </Sheet>
   );
 }
 
 function Timeline({ id }: { id: string }): ReactElement {
-  const { changes } = useDesk();
   const { t } = useText();
-  const path = `${customerPath(id)}/timeline?limit=25`;
-  const timeline = usePages<Item>(path);
-  const { items } = timeline;
+  const timeline = usePagedRead("GET /customers/{id}/timeline", { path: { id }, query: { limit: 25 } });
   const isShown = useIsShown();
-  const shown = items?.filter(isShown);
-  const lastCall = useFloor().last?.call.id;
-  // Each request is in the access log, so only changes of the listed items and one's own calls cause another.
-  useEffect(() => {
-    const isListed = ({ about }: { about: number }): boolean => items?.some((item) => item.id === `${about}`) ?? false;
-    return changes.listen(() => changes.get().some(isListed) && void refresh(path));
-  }, [changes, items, path]);
-  useEffect(() => {
-    const timer = lastCall ? setTimeout(() => void refresh(path), RECORD_DELAY_MS) : undefined;
-    return () => clearTimeout(timer);
-  }, [lastCall, path]);
+  const shown = timeline.items?.filter(isShown);
   return (
     <Sheet title={t("contactsAll")} data-testid="history">
       {shown?.length === 0 && !timeline.more && <Vacant title={t("contactsNone")} />}

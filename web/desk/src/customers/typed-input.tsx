@@ -50,8 +50,8 @@ export function TypedInput({ field, stored, value, change, ...props }: Props): R
       />
     );
   const yesNo = [
-    { value: "yes", label: t("customerYes") },
-    { value: "no", label: t("customerNo") },
+    { value: "yes", label: t("yes") },
+    { value: "no", label: t("no") },
   ];
   const options = type === "yes-no" ? yesNo : choices.map((choice) => ({ value: choice, label: choice }));
   return (

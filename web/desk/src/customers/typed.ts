@@ -3,7 +3,7 @@
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
-import { useRoute } from "../routes";
+import { useRead } from "../read";
 
 export type Field = Http.CustomerField;
 
@@ -21,7 +21,7 @@ export function fits({ type, choices = [] }: Field, value: string): boolean {
 }
 
 export function useFields(): Field[] {
-  return useRoute("GET /customer-fields", {}).answer?.items ?? [];
+  return useRead("GET /customer-fields", {}).answer?.items ?? [];
 }
 
 export type Fact = [label: string, text: string];
@@ -37,7 +37,7 @@ export function useFacts(): (values: Record<string, string> | undefined) => Fact
       rest.delete(keyOf(field));
       if (!value) return [];
       const isYesNo = field.type === "yes-no" && fits(field, value);
-      return [[field.name, isYesNo ? t(value === "yes" ? "customerYes" : "customerNo") : value]];
+      return [[field.name, isYesNo ? t(value === "yes" ? "yes" : "no") : value]];
     });
     return [...defined, ...rest];
   };

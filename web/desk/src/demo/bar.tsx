@@ -5,9 +5,9 @@ import { App, Button } from "antd";
 import { useEffect, useState } from "react";
 
 import { useDesk, useFloor, useText } from "../context";
-import { useShown, wrong } from "../desk";
+import { useShown } from "../desk";
 import { ownCall } from "../floor";
-import type { Page } from "../records";
+import { useWrite } from "../write";
 import { useDemo } from "./demo";
 
 /** A call centre of its own is started. */
@@ -26,20 +26,15 @@ function Simulated({ nodes }: { nodes: number }) {
   const { t } = useText();
   const { message } = App.useApp();
   const { phone } = useShown(desk.lights);
-  const [isBusy, setBusy] = useState(false);
+  const { run, isBusy } = useWrite();
   const isAgent = desk.person.role === "agent";
   const state = floor.agents[desk.person.agent]?.state;
 
-  async function endNode() {
-    setBusy(true);
-    try {
-      const { node } = await desk.api.ask<{ node: number }>("/api/v1/demo/lost-node", { method: "POST" });
-      void message.info({ content: t("demoNodeEnded", { node }), duration: 10, pauseOnHover: false });
-    } catch (error) {
-      void message.error(wrong(error));
-    }
-    setBusy(false);
-  }
+  const endNode = () => run(async (call) => {
+    // Not repeated: a second request would meet the node as it stops, and could stop the one that took over.
+    const { node } = await call("POST /demo/lost-node", {}, { isQuiet: true });
+    void message.info({ content: t("demoNodeEnded", { node }), duration: 10, pauseOnHover: false });
+  });
 
   const next = phone.is === "off" ? t("demoNextPhone") : state === "not-ready" ? t("demoNextReady") : undefined;
   return (
@@ -60,9 +55,8 @@ function Simulated({ nodes }: { nodes: number }) {
 function Offer() {
   const { api } = useDesk();
   const { t } = useText();
-  const { message } = App.useApp();
   const [isFresh, setFresh] = useState(false);
-  const [isBusy, setBusy] = useState(false);
+  const { run, isBusy } = useWrite();
   const isHere = /^(localhost|127\.\d+\.\d+\.\d+)$/.test(location.hostname);
 
   const hasCalls = Object.keys(useFloor().calls).length > 0;
@@ -70,19 +64,10 @@ function Offer() {
 
   useEffect(() => {
     if (!isHere) return;
-    void api.ask<Page<unknown>>("/api/v1/cdrs?limit=1").then((page) => setFresh(page.items.length === 0), () => undefined);
+    void api.call("GET /cdrs", { query: { limit: 1 } }).then((page) => setFresh(page.items.length === 0), () => undefined);
   }, [api, isHere]);
 
-  async function begin() {
-    setBusy(true);
-    try {
-      const { server } = await api.ask<{ server: string }>("/api/v1/demo", { method: "POST", within: BEGINS_WITHIN_MS });
-      location.assign(server);
-    } catch (error) {
-      void message.error(wrong(error));
-      setBusy(false);
-    }
-  }
+  const begin = () => run(async (call) => location.assign((await call("POST /demo", {}, { timeoutMs: BEGINS_WITHIN_MS })).server));
 
   if (!isFresh) return null;
   return (

@@ -3,12 +3,9 @@
 import { useEffect, useState } from "react";
 
 import type { Api } from "../api";
+import type { Gives } from "../routes";
 
-export interface Demo {
-  /** Everybody who calls is simulated. */
-  simulated: boolean;
-  nodes: number;
-}
+type Demo = Gives<"GET /demo">;
 
 let asked: Promise<Demo | undefined> | undefined;
 
@@ -16,7 +13,7 @@ let asked: Promise<Demo | undefined> | undefined;
 export function useDemo(api: Api): Demo | undefined {
   const [demo, setDemo] = useState<Demo>();
   useEffect(() => {
-    asked ??= api.ask<Demo>("/api/v1/demo").catch(() => (asked = undefined));
+    asked ??= api.call("GET /demo", {}).catch(() => (asked = undefined));
     void asked.then(setDemo);
   }, [api]);
   return demo;

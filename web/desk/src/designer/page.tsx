@@ -13,6 +13,7 @@ import { useContext, useEffect, useMemo, useRef, useState } from "react";
 import { useFilters, usePathParts } from "../address";
 import type { Entry, FlowFile } from "../admin/types";
 import { botStep, slotLabel, slotsOf, taskChoices, taskTitle, textIn, type Wording } from "../admin/bot/model";
+import { destinationName } from "../admin/destinations";
 import { Editor } from "../admin/editor";
 import { flowChoices, idFrom, type Choice } from "../admin/entries";
 import { Choices, Fields, Row } from "../admin/field";
@@ -23,10 +24,10 @@ import { Uses } from "../admin/uses";
 import { word, wordOf } from "../admin/words";
 import { useText } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import type { Language } from "../text";
 import { FlowActions } from "./actions";
-import { useDraft } from "./drafts";
+import { useCurrentDraft, useFlows } from "./drafts";
 import { connecting, free, links, places, renamed, revealing } from "./graph";
 import { FlowSpeech } from "./speech";
 import { listens, SPOKEN_TARGETS, STEPS, TARGETS } from "./steps";
@@ -51,10 +52,8 @@ const FIRST = 'start = "hello"\n\n[steps.hello]\ndo = "answer"\nnext = "end"\n\n
 
 export default function DesignerPage() {
   const { t, language } = useText();
-  const { drafts, draft, tries } = useDraft();
+  const [{ drafts }, draft] = [useFlows(), useCurrentDraft()];
   const catalog = useCatalog();
-  const [isLoaded, setLoaded] = useState(false);
-  useEffect(() => void tries(drafts.load()).then(() => setLoaded(true)), [drafts]);
   const [, chosen] = usePathParts();
   const [{ view, step: selected }, filter] = useFilters();
   const isText = view === "text";
@@ -74,8 +73,8 @@ export default function DesignerPage() {
   const [restored, setRestored] = useState(0);
   const [now, setNow] = useState<string>();
   const [name, setName] = useState("");
-  const databases = useGet<string[]>("/api/v1/flows/databases").answer;
-  if (!draft || !isLoaded) return <Spin />;
+  const databases = useRead("GET /flows/databases", {}).answer;
+  if (!draft) return <Spin />;
   const flows = Object.keys(draft.flows);
   const flow = chosen && draft.flows[chosen] !== undefined ? chosen : flows[0];
   const file = (flow && draft.steps[flow]) || {};
@@ -88,7 +87,7 @@ export default function DesignerPage() {
 
   async function begin() {
     const title = `title = ${JSON.stringify(name)}\nlanguage = "${language}"\n`;
-    if (await tries(drafts.rewrite(id, () => title + FIRST))) {
+    if (await drafts.rewrite(id, () => title + FIRST)) {
       location.hash = `#/admin/flow/${id}`;
       setName("");
     }
@@ -110,7 +109,7 @@ export default function DesignerPage() {
         <div className="flow-designer">
           <div>
             {isText ? (
-              <Editor key={flow} label={flow} text={draft.flows[flow]!} faults={faults} write={(text) => void tries(drafts.rewrite(flow, () => text))} />
+              <Editor key={`${flow} ${draft.bases[flow]}`} label={flow} text={draft.flows[flow]!} faults={faults} write={(text) => void drafts.change(flow, () => ({ before: draft.bases[flow], text }))} />
             ) : (
               <Graph
                 key={flow} flow={flow} file={file} now={now} wrong={isUnfilled ? [] : faults.flatMap(({ step }) => step ?? [])} selected={selected} select={select}
@@ -123,11 +122,11 @@ export default function DesignerPage() {
             {!isText && selected && file.steps?.[selected] && <StepForm key={`${flow} ${selected} ${draft.era} ${restored}`} flow={flow} file={file} name={selected} select={select} />}
             <Trial key={flow} text={draft.flows[flow]!} file={file} at={setNow} isUnfilled={isUnfilled} />
             {!isText && hasSpeech && <FlowSpeech key={`speech ${flow}`} flow={flow} file={file} />}
-            {catalog.value("flow", flow) && <><Uses kind="flow" id={flow} /><ObjectHistory key={`history ${flow}`} kind="flow" id={flow} onUndone={() => void tries(drafts.load())} /></>}
+            {catalog.value("flow", flow) && <><Uses kind="flow" id={flow} /><ObjectHistory key={`history ${flow}`} kind="flow" id={flow} /></>}
           </div>
         </div>
       ) : (
-        <Sheet><Vacant title={t("vacant")} hint={t("flowsHint")} /></Sheet>
+        <Sheet><Vacant title={t("vacant")} hint={draft.error ?? t("flowsHint")} /></Sheet>
       )}
     </Choices>
   );
@@ -159,7 +158,7 @@ interface GraphProps {
 
 function Graph({ flow, file, now, wrong, selected, select, onAdd, onRestored }: GraphProps) {
   const { t, language } = useText();
-  const { drafts, tries } = useDraft();
+  const { drafts } = useFlows();
   const steps = file.steps ?? {};
   const [nodes, setNodes, moved] = useNodesState<Node<Box>>([]);
   const [board, setBoard] = useState<ReactFlowInstance<Node<Box>>>();
@@ -224,14 +223,14 @@ function Graph({ flow, file, now, wrong, selected, select, onAdd, onRestored }: 
     const way = open && links(open, present.tasks).find(({ handle, to }) => !to && !["on_unavailable", "on_yes"].includes(handle));
     const leads = way ? [connecting(present, selected, way.handle, name)] : [];
     onAdd(name);
-    if (await tries(drafts.edit([{ key: "steps", entry: name, value: { do: kind } }, ...leads], flow))) select(name);
+    if (await drafts.edit([{ key: "steps", entry: name, value: { do: kind } }, ...leads], flow)) select(name);
   }
   async function connect(from: string, way: string, to: string) {
-    await tries(drafts.edit([connecting(await heard(), from, way, to)], flow));
+    await drafts.edit([connecting(await heard(), from, way, to)], flow);
   }
   /** The flow with all that was typed until now. */
   async function heard(): Promise<FlowFile> {
-    await tries(drafts.edit([], flow));
+    await drafts.edit([], flow);
     return drafts.draft.get()?.steps[flow] ?? {};
   }
 
@@ -246,7 +245,7 @@ function Graph({ flow, file, now, wrong, selected, select, onAdd, onRestored }: 
           ariaLabelConfig={{ "controls.ariaLabel": t("zoomControls"), "controls.zoomIn.ariaLabel": t("zoomIn"), "controls.zoomOut.ariaLabel": t("zoomOut"), "controls.fitView.ariaLabel": t("fitView") }}
           onNodeClick={(_, node) => select(node.id)} onPaneClick={() => select(undefined)}
           onConnect={({ source, sourceHandle, target }) => void connect(source, sourceHandle!, target)}
-          onNodesDelete={(gone) => void tries(drafts.edit(gone.map(({ id }) => ({ key: "steps", entry: id, value: null })), flow))}
+          onNodesDelete={(gone) => void drafts.edit(gone.map(({ id }) => ({ key: "steps", entry: id, value: null })), flow)}
         >
           <Background />
           <Controls showInteractive={false} fitViewOptions={{ maxZoom: 1 }} />
@@ -258,16 +257,17 @@ function Graph({ flow, file, now, wrong, selected, select, onAdd, onRestored }: 
 
 function StepBox({ data, selected }: NodeProps<Node<Box>>) {
   const { language } = useText();
+  const catalog = useCatalog();
   const { name, step, file, isStart, isNow, isWrong } = data;
   const kind = String(step["do"] ?? "");
   return (
     <div className={`flow-step ${isWrong ? "flow-wrong" : isNow ? "flow-now" : selected ? "flow-open" : ""}`}>
       <Handle type="target" position={Position.Left} isConnectable />
       <div className={isStart ? "flow-name flow-first" : "flow-name"}><strong>{name}</strong> · {word(language, `do:${kind}`)}</div>
-      <div className="flow-about" title={about(step, language)}>{about(step, language)}</div>
+      <div className="flow-about" title={about(step, language, catalog)}>{about(step, language, catalog)}</div>
       {links(step).map(({ handle }) => (
         <div key={handle} className="flow-way">
-          <span title={label(file, step, handle, language)}>{label(file, step, handle, language)}</span>
+          <span title={label(file, step, handle, language, catalog)}>{label(file, step, handle, language, catalog)}</span>
           <Handle type="source" id={handle} position={Position.Right} />
         </div>
       ))}
@@ -276,13 +276,14 @@ function StepBox({ data, selected }: NodeProps<Node<Box>>) {
 }
 
 /** The first words of what a step says or does. */
-function about(step: Entry, language: Language): string {
+function about(step: Entry, language: Language, catalog: Catalog): string {
   const first = [step["prompts"]].flat()[0] as string | Record<string, string> | undefined;
   const said = typeof first === "string" ? first : (first?.["text"] ?? first?.["file"] ?? first?.["spell"]);
-  return String(said ?? step["queue"] ?? step["number"] ?? step["url"] ?? step["query"] ?? step["service"] ?? step["template"] ?? (step["text"] && textIn(language, step["text"] as Wording)) ?? step["variable"] ?? step["cause"] ?? "");
+  const to = step["queue"] ? `queue:${step["queue"]}` : step["number"];
+  return String(said ?? (to && destinationName(language, catalog, String(to))) ?? step["url"] ?? step["query"] ?? step["service"] ?? step["template"] ?? (step["text"] && textIn(language, step["text"] as Wording)) ?? step["variable"] ?? step["cause"] ?? "");
 }
 
-function label(file: FlowFile, step: Entry, handle: string, language: "en" | "zh"): string {
+function label(file: FlowFile, step: Entry, handle: string, language: "en" | "zh", catalog: Catalog): string {
   const [key, which] = handle.split(":") as [string, string | undefined];
   if (key === "tasks") return taskTitle(language, file, which!);
   if (key === "choices") {
@@ -291,12 +292,12 @@ function label(file: FlowFile, step: Entry, handle: string, language: "en" | "zh
   }
   if (key !== "cases") return wordOf(language, `do:${String(step["do"])}`, key);
   const { next: _next, variable, calendar, ...test } = (step["cases"] as Record<string, unknown>[])[Number(which)]!;
-  return `${String(variable ?? calendar ?? "")} ${Object.entries(test).map(([key, value]) => `${word(language, key)} ${String(value)}`).join(" ")}`;
+  return `${String(variable ?? catalog.title("calendar", String(calendar ?? "")))} ${Object.entries(test).map(([key, value]) => `${word(language, key)} ${String(value)}`).join(" ")}`;
 }
 
 function StepForm({ flow, file, name, select }: { flow: string; file: FlowFile; name: string; select: (step: string | undefined, insteadOf?: string) => void }) {
   const { t, language } = useText();
-  const { drafts, tries } = useDraft();
+  const { drafts } = useFlows();
   const [step, setStep] = useState(file.steps![name]!);
   const [newName, setNewName] = useState(name);
   const [drawn, setDrawn] = useState(0);
@@ -318,7 +319,7 @@ function StepForm({ flow, file, name, select }: { flow: string; file: FlowFile; 
     const to = newName.trim();
     if (!to || to === name) return setNewName(name);
     const changes = { ...file, steps: { ...file.steps, [name]: step } };
-    if (file.steps![to] === undefined && (await tries(drafts.edit(renamed(changes, name, to), flow)))) {
+    if (file.steps![to] === undefined && (await drafts.edit(renamed(changes, name, to), flow))) {
       // Another one may be open by now.
       select(to, name);
     }
@@ -328,8 +329,8 @@ function StepForm({ flow, file, name, select }: { flow: string; file: FlowFile; 
   const schema = STEPS[kind];
   return (
     <Sheet title={word(language, `do:${kind}`)} data-testid="step" extra={<>
-      {file.start !== name && <Button type="text" onClick={() => void tries(drafts.edit([{ key: "start", value: name }], flow))}>{t("beginHere")}</Button>}
-      <Button danger type="text" onClick={() => void tries(drafts.edit([{ key: "steps", entry: name, value: null }], flow)).then(() => select(undefined))}>{t("remove")}</Button>
+      {file.start !== name && <Button type="text" onClick={() => void drafts.edit([{ key: "start", value: name }], flow)}>{t("beginHere")}</Button>}
+      <Button danger type="text" onClick={() => void drafts.edit([{ key: "steps", entry: name, value: null }], flow).then(() => select(undefined))}>{t("remove")}</Button>
     </>}>
       <div className="flow-narrow set-fields">
         <Row label={t("stepName")}>

@@ -4,7 +4,7 @@ import { AutoComplete, Button, Input, Select } from "antd";
 import { useState } from "react";
 
 import { Sound } from "../admin/sounds";
-import { isSame } from "../admin/values";
+import { isSame } from "../merge";
 import { word } from "../admin/words";
 import { useText } from "../context";
 

@@ -1,12 +1,12 @@
 // Runs the query of a database step during a simulated call.
 
-import { useMutation } from "@tanstack/react-query";
 import { Button } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
+import { useText } from "../context";
+import { Wrong } from "../orders/parts";
+import { useWrite } from "../write";
 
 interface Props {
   query: Http.DatabaseQuery;
@@ -15,23 +15,15 @@ interface Props {
 }
 
 export function RunQuery({ query, found }: Props): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
-  const { mutate, error, isPending } = useMutation({
-    networkMode: "always",
-    mutationFn: () => api.ask<Http.DatabaseAnswer>("/api/v1/flows/try/query", { method: "POST", json: query }),
-  });
-  const run = (): void => mutate(undefined, { onSuccess: ({ row }) => found(row ?? undefined) });
+  const { run, error, isBusy } = useWrite({ isInline: true });
+  const ask = () => run(async (call) => found((await call("POST /flows/try/query", { json: query })).row ?? undefined));
   return (
     <div>
-      <Button type="primary" loading={isPending} onClick={run}>
+      <Button type="primary" loading={isBusy} onClick={ask}>
         {t("runQuery")}
       </Button>
-      {error && (
-        <div role="alert" className="set-fault">
-          {wrong(error)}
-        </div>
-      )}
+      <Wrong error={error} />
     </div>
   );
 }

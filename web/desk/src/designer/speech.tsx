@@ -2,17 +2,17 @@
 
 import { Button, Input } from "antd";
 import { type ReactNode, useEffect, useRef, useState } from "react";
+import type { Http } from "tandem-client";
 import { Fields } from "../admin/field";
 import type { Entry, FlowFile } from "../admin/types";
 import { toWav } from "../admin/wav";
-import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
+import { useText } from "../context";
+import { Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
-import { useDraft } from "./drafts";
+import type { Call } from "../routes";
+import { useWrite } from "../write";
+import { useFlows } from "./drafts";
 import { FLOW_SPEECH } from "./steps";
-
-/** How a flow listens where it waits. */
-export type Listening = Record<"language" | "expect" | "phrases", string>;
 
 /** The microphone stops by itself after this long. The node takes 20 seconds. */
 const RECORDING_MS_MAX = 15_000;
@@ -21,7 +21,7 @@ const RECOGNIZED_WITHIN_MS = 40_000;
 
 export function FlowSpeech({ flow, file }: { flow: string; file: FlowFile }): ReactNode {
   const { t } = useText();
-  const { drafts } = useDraft();
+  const { drafts } = useFlows();
   const { language, person, do_not_call, announce } = file;
   const [value, setValue] = useState<Entry>({ language, person, do_not_call, announce });
   // Undo, a renamed step and the text view change these too.
@@ -44,13 +44,11 @@ export function FlowSpeech({ flow, file }: { flow: string; file: FlowFile }): Re
 }
 
 /** Takes the caller's words, typed or from the microphone. */
-export function Say({ listening, say }: { listening: Listening; say: (text: string) => void }): ReactNode {
-  const { api } = useDesk();
+export function Say({ listening, say }: { listening: Http.TrialListening; say: (text: string) => void }): ReactNode {
   const { t } = useText();
   const [text, setText] = useState("");
-  const [error, setError] = useState<string>();
   const [recorder, setRecorder] = useState<MediaRecorder>();
-  const [isBusy, setBusy] = useState(false);
+  const { run, isBusy, error } = useWrite({ isInline: true });
   /** Empty once the call has gone on, when a late result no longer applies. */
   const receiver = useRef<typeof say>(undefined);
   useEffect(() => {
@@ -68,24 +66,17 @@ export function Say({ listening, say }: { listening: Listening; say: (text: stri
     };
   }, [recorder]);
 
-  async function attempt(work: () => Promise<void>): Promise<void> {
-    setError(undefined);
-    setBusy(true);
-    await work().catch((failure: unknown) => setError(wrong(failure)));
-    setBusy(false);
-  }
-  async function recognize(sound: Blob): Promise<void> {
+  async function recognize(call: Call, sound: Blob): Promise<void> {
     if (!receiver.current) return;
-    const path = `/api/v1/flows/try/speech?${new URLSearchParams(listening)}`;
-    const question = { method: "POST", body: await toWav(sound), within: RECOGNIZED_WITHIN_MS };
-    const heard = await api.ask<{ text?: string | null }>(path, question);
-    if (heard.text) receiver.current?.(heard.text);
-    else setError(t("noSpeechHeard"));
+    const input = { query: listening, body: await toWav(sound) };
+    const heard = await call("POST /flows/try/speech", input, { timeoutMs: RECOGNIZED_WITHIN_MS });
+    if (!heard.text) throw new Error(t("noSpeechHeard"));
+    receiver.current?.(heard.text);
   }
   async function record(): Promise<void> {
     const next = new MediaRecorder(await navigator.mediaDevices.getUserMedia({ audio: true }));
     if (!receiver.current) return release(next);
-    next.ondataavailable = ({ data }): void => void attempt(() => recognize(data));
+    next.ondataavailable = ({ data }): void => void run((call) => recognize(call, data));
     next.start();
     setRecorder(next);
   }
@@ -106,16 +97,12 @@ export function Say({ listening, say }: { listening: Listening; say: (text: stri
         <Button
           danger={recorder !== undefined}
           loading={isBusy}
-          onClick={() => (recorder ? setRecorder(undefined) : void attempt(record))}
+          onClick={() => (recorder ? setRecorder(undefined) : void run(record))}
         >
           {t(recorder ? "stopMicrophone" : "useMicrophone")}
         </Button>
       )}
-      {error && (
-        <div role="alert" className="set-fault">
-          {error}
-        </div>
-      )}
+      <Wrong error={error} />
     </div>
   );
 }

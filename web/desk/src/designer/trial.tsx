@@ -2,15 +2,16 @@
 
 import { Button, Checkbox, Input } from "antd";
 import { useEffect, useState } from "react";
-import type { Http } from "tandem-client";
 
+import { destinationName } from "../admin/destinations";
+import { useCatalog } from "../admin/objects";
 import type { FlowFile } from "../admin/types";
 import { word } from "../admin/words";
-import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
+import { useText } from "../context";
 import { Sheet } from "../parts";
+import { useRead } from "../read";
 import { RunQuery } from "./query";
-import { type Listening, Say } from "./speech";
+import { Say } from "./speech";
 import { listens, saved, takesSpeech } from "./steps";
 
 /** Where the steps `customer` and `order` ask. */
@@ -22,50 +23,18 @@ type Deed =
   | { deed: "said"; text: string }
   | { deed: "answered"; fields: Record<string, string> };
 
-interface Place {
-  /** Set once the call has gone on to another flow. */
-  flow?: string;
-  step: string;
-  waits: "prompts" | "keys" | "web" | "message" | "service";
-  hears: { text: string; language?: string | null }[];
-  url?: string | null;
-  listens?: Listening | null;
-  query?: Http.DatabaseQuery | null;
-}
-
-interface View {
-  places: Place[];
-  end?: ({ end: "queue"; queue: string } | { end: "number"; number: string } | { end: "hung-up"; cause: string } | { end: "call-back"; number?: string | null }) | null;
-}
-
 export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled: boolean; file: FlowFile | undefined; at: (step: string | undefined) => void }) {
-  const { api } = useDesk();
+  const catalog = useCatalog();
   const { t, language } = useText();
   const [deeds, setDeeds] = useState<Deed[]>([]);
-  const [view, setView] = useState<View>();
-  const [error, setError] = useState<string>();
   const [keys, setKeys] = useState("");
   const [fields, setFields] = useState<Record<string, string>>({});
   const [wantsSpeech, setWantsSpeech] = useState<boolean>();
   const steps = Object.values(file?.steps ?? {});
   const speech = wantsSpeech ?? steps.some(takesSpeech);
 
-  useEffect(() => {
-    let isOld = false;
-    const json = { text, deeds, speech, caller: "4711", called: "1000" };
-    api.ask<View>("/api/v1/flows/try", { method: "POST", json }).then(
-      (view) => {
-        if (isOld) return;
-        setView(view);
-        setError(undefined);
-        at(view.end || view.places.at(-1)?.flow ? undefined : view.places.at(-1)?.step);
-      },
-      (error: unknown) => !isOld && setError(wrong(error)),
-    );
-    return () => {
-      isOld = true;
-    };
-  }, [api, text, deeds, speech]);
+  const { answer: view, error } = useRead("POST /flows/try", { json: { text, deeds, speech, caller: "4711", called: "1000" } }, { keepsPrevious: true });
+  useEffect(() => at(view?.end || view?.places.at(-1)?.flow ? undefined : view?.places.at(-1)?.step), [view]);
   useEffect(() => () => at(undefined), []);
 
   const does = (deed: Deed) => {
@@ -78,8 +47,8 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
   const query = waits && view?.places.at(-1)?.query;
   const end = view?.end;
   const ends = end && {
-    queue: `${word(language, "do:enqueue")}: ${end.end === "queue" ? end.queue : ""}`,
-    number: `${word(language, "do:transfer")}: ${end.end === "number" ? end.number : ""}`,
+    queue: `${word(language, "do:enqueue")}: ${end.end === "queue" ? catalog.title("queue", end.queue) : ""}`,
+    number: `${word(language, "do:transfer")}: ${end.end === "number" ? destinationName(language, catalog, end.number) : ""}`,
     "hung-up": `${word(language, "do:hang_up")}: ${end.end === "hung-up" ? word(language, `=${end.cause}`) : ""}`,
     "call-back": word(language, "do:call_back"),
   }[end.end];

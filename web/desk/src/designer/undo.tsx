@@ -4,7 +4,7 @@ import { Button } from "antd";
 import { type ReactNode, useEffect } from "react";
 import { useText } from "../context";
 import { useShown } from "../shown";
-import { useDraft } from "./drafts";
+import { useFlows } from "./drafts";
 import { type Direction, historyOf } from "./history";
 
 /** Text fields have their own undo. A drop-down in which nothing is typed has none. */
@@ -22,11 +22,11 @@ function directionOf(event: KeyboardEvent): Direction | undefined {
 
 export function UndoButtons({ flow, onRestored }: { flow: string; onRestored: () => void }): ReactNode {
   const { t } = useText();
-  const { drafts, tries } = useDraft();
+  const { drafts } = useFlows();
   const history = historyOf(drafts);
   const versions = useShown(history.flows).get(flow);
   async function step(direction: Direction): Promise<void> {
-    if (await tries(drafts.rewrite(flow, (text) => history.step(flow, direction) ?? text))) onRestored();
+    if (await drafts.rewrite(flow, (text) => history.step(flow, direction) ?? text)) onRestored();
   }
   useEffect(() => {
     function pressed(event: KeyboardEvent): void {
@@ -41,7 +41,7 @@ export function UndoButtons({ flow, onRestored }: { flow: string; onRestored: ()
   return (
     <>
       <Button title="Ctrl+Z" disabled={!versions?.undo.length} onClick={() => void step("undo")}>
-        {t("undoStep")}
+        {t("undo")}
       </Button>
       <Button title="Ctrl+Shift+Z" disabled={!versions?.redo.length} onClick={() => void step("redo")}>
         {t("redoStep")}

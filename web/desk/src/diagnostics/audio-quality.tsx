@@ -4,14 +4,12 @@ import { Spin } from "antd";
 import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { nameIn } from "../house";
+import { useText } from "../context";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { Mark, Sheet, Vacant } from "../parts";
-import { useGet } from "../query";
-import type { Cdr } from "../records";
+import { useRead } from "../read";
 import type { Period } from "../reports/figures";
-import { useShown } from "../shown";
 import type { Key } from "../text";
 
 const GOOD_MOS = 4;
@@ -24,10 +22,10 @@ type Measured = number | null | undefined;
 
 const figure = (value: Measured): string => value?.toFixed(1) ?? "–";
 
-export function CallAudioQuality({ call }: { call: Cdr }): ReactNode {
+export function CallAudioQuality({ call }: { call: Http.CdrView }): ReactNode {
   const { t } = useText();
   const refresh = Date.now() - call.ended < RECENT_MS ? { everyMs: 3_000 } : {};
-  const { answer, error } = useGet<Http.CallAudioQuality>(`/api/v1/calls/${call.call}/audio-quality`, refresh);
+  const { answer, error } = useRead("GET /calls/{id}/audio-quality", { path: { id: call.call } }, refresh);
   if (!answer?.legs.length) return error && <Wrong error={error} />;
   const rows = answer.legs.map((leg) => ({
     ...leg,
@@ -53,8 +51,7 @@ export function CallAudioQuality({ call }: { call: Cdr }): ReactNode {
 
 export function AudioQualityReport({ span: { period } }: { span: { period: Period } }): ReactNode {
   const { t } = useText();
-  const path = `/api/v1/reports/audio-quality?from=${period.from}&to=${period.to}`;
-  const { answer, error } = useGet<{ items: Http.AudioQualityReport[] }>(path);
+  const { answer, error } = useRead("GET /reports/audio-quality", { query: { from: period.from, to: period.to } });
   if (!answer) return error ? <Wrong error={error} /> : <Spin />;
   const rows = answer.items.map((row) => ({
     ...row,
@@ -80,10 +77,10 @@ interface Row extends Pick<Http.LegQuality, "agent" | "trunk" | "mos"> {
 
 function Table({ columns, rows }: { columns: Key[]; rows: Row[] }): ReactNode {
   const { t } = useText();
-  const house = useShown(useDesk().directory.house);
+  const name = useNames();
   const party = ({ agent, trunk }: Row): string => {
-    if (agent) return nameIn(house, agent);
-    return trunk ? t("aqTrunk", { name: trunk }) : t("aqOther");
+    if (agent) return name("person", agent);
+    return trunk ? t("aqTrunk", { name: name("trunk", trunk) }) : t("aqOther");
   };
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll it

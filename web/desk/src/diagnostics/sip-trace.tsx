@@ -9,7 +9,7 @@ import type { Http } from "tandem-client";
 import { useDesk, useText } from "../context";
 import { saveAs } from "../customers/save";
 import { Wrong } from "../orders/parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import { isAtLeast } from "../rights";
 
 export function SipTrace({ call }: { call: string }): ReactNode {
@@ -26,7 +26,8 @@ export function SipTrace({ call }: { call: string }): ReactNode {
 
 function Messages({ call }: { call: string }): ReactNode {
   const { t } = useText();
-  const { answer, error } = useGet<Http.SipTrace>(`/api/v1/calls/${call}/sip-trace`);
+  // Every node searches its trace for it, and the call has ended.
+  const { answer, error } = useRead("GET /calls/{id}/sip-trace", { path: { id: call } }, { isFrozen: true });
   if (!answer) return error ? <Wrong error={error} /> : <Spin />;
   const { messages, omitted } = answer;
   const began = messages[0]?.at_us ?? 0;

@@ -1,13 +1,11 @@
 // The company's own pages beside a call.
 
 import { type ReactNode, useEffect, useState } from "react";
-import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import type { Call } from "../floor";
 import { Sheet } from "../parts";
-import { useGet } from "../query";
-import type { Page } from "../records";
+import { useRead } from "../read";
 import { fillUrl, valuesOf } from "./calls";
 import { KeptFrame } from "./kept-frame";
 
@@ -16,7 +14,7 @@ const SANDBOX = "allow-scripts allow-forms allow-popups allow-downloads";
 
 export default function CallPages({ call }: { call: Call }): ReactNode {
   const { agent } = useDesk().person;
-  const { answer, error } = useGet<Page<Http.CallPage>>("/api/v1/call-pages");
+  const { answer, error } = useRead("GET /call-pages", {});
   // A later change of the call must not reload a form that is being filled in.
   const [values] = useState(() => valuesOf(call, agent));
   if (!answer) return error && <div className="soft">{error}</div>;

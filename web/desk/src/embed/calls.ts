@@ -8,14 +8,6 @@ export interface Step {
   call: CallValues;
 }
 
-/** By the agent's state. An offer that was accepted at the desk still rings until the phone picks up. */
-const EVENTS: Record<string, CallEvent> = {
-  reserved: "ringing",
-  ringing: "ringing",
-  talking: "answered",
-  held: "answered",
-};
-
 export function valuesOf(call: Call, agent: string): CallValues {
   const { id, direction, called, queue, variables } = call;
   const { number, name } = customerOf(call);
@@ -26,13 +18,9 @@ export function valuesOf(call: Call, agent: string): CallValues {
 export function stepOf(floor: Floor): Step | undefined {
   const offered = floor.offer && floor.calls[floor.offer.call];
   const call = offered ?? ownCall(floor);
-  if (!call || call.supervisedBy?.agent === floor.me) return undefined;
-  const event = offered
-    ? "ringing"
-    : call.phase === "dialing"
-      ? "dialing"
-      : EVENTS[floor.agents[floor.me]?.state ?? ""];
-  return event && { event, call: valuesOf(call, floor.me) };
+  if (!call || call.own?.supervision) return undefined;
+  const event = offered ? "ringing" : call.own?.part === "waiting" ? "dialing" : "answered";
+  return { event, call: valuesOf(call, floor.me) };
 }
 
 export function eventsBetween(before: Step | undefined, now: Step | undefined): Step[] {

@@ -7,6 +7,7 @@ import { NotDone } from "tandem-client";
 import { mayDial } from "../campaigns/agent/do-not-call";
 import { useText } from "../context";
 import { Desk, lacksAudio, wrong } from "../desk";
+import { asCustomer } from "../dial-string";
 import { SignedIn } from "../frame/app";
 import { ENDINGS } from "../frame/frame";
 import { HOME } from "../home";
@@ -106,7 +107,7 @@ function useClickToCall(desk: Desk | null | undefined, isListed: boolean | undef
     if (!to) return refuse("bad-request", t("embedBadNumber"));
     try {
       if (!(await desk.hasPhone())) await desk.takePhone();
-      const result = (await mayDial(api, dialogs, t, to)) && (await desk.command({ do: "dial", to }));
+      const result = (await mayDial(api, dialogs, t, to)) && (await desk.command({ do: "dial", to: asCustomer(to) }));
       if (result && result.is === "dialing") tellHost({ is: "dialed", id, call: result.call });
       else refuse("cancelled", t("embedNotDialed"));
     } catch (error) {

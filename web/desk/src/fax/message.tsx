@@ -5,20 +5,18 @@ import { type ReactElement, useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk } from "../context";
-import { CONVERSATIONS } from "../inbox/asking";
-import { newId, useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Mark } from "../parts";
 import type { Key } from "../text";
+import { useWrite } from "../write";
 import { Paper } from "./paper";
 import { type FaxPage, readPdf } from "./pdf";
-import { FAXES } from "./send";
 import { Viewer } from "./viewer";
 
 const FAILURES: Record<Http.FaxFailure, Key> = {
   busy: "faxBusy",
-  "no-answer": "faxNoAnswer",
+  "no-answer": "o_noAnswer",
   "invalid-number": "faxInvalidNumber",
   "call-limit": "f_callLimit",
   "not-allowed": "faxNotAllowed",
@@ -36,35 +34,28 @@ interface Props {
   /** Its pages are fetched without a click. */
   isRecent: boolean;
   mayAct: boolean;
-  done: () => void;
 }
 
-export function FaxMessage({ detail, said, fax, isRecent, mayAct, done }: Props): ReactElement {
+export function FaxMessage({ detail, said, fax, isRecent, mayAct }: Props): ReactElement {
   const { api } = useDesk();
   const { t } = useWords();
-  const { error, does } = useWork();
+  const { run } = useWrite();
   const [{ pages, failure }, setLoaded] = useState<{ pages?: FaxPage[]; failure?: unknown }>({});
   const [isOpen, setOpen] = useState(false);
-  const path = fax.document && `${CONVERSATIONS}/${detail.conversation.number}/files/${fax.document}`;
+  const [conversation, hash] = [detail.conversation.number, fax.document];
   useEffect(() => {
-    if (!path || pages || !(isRecent || isOpen)) return;
+    if (!hash || pages || !(isRecent || isOpen)) return;
     api
-      .file(path)
+      .download("GET /conversations/{conversation}/files/{hash}", { path: { conversation, hash } })
       .then(readPdf)
       .then(
         (read) => setLoaded({ pages: read }),
         (why: unknown) => setLoaded({ failure: why }),
       );
-  }, [api, path, pages, isRecent, isOpen]);
+  }, [api, conversation, hash, pages, isRecent, isOpen]);
 
-  function cancel(): void {
-    does(() => api.ask(`${FAXES}/${said.number}/cancel?command=${newId()}`, { method: "POST" }).then(done));
-  }
-
-  function close(): void {
-    setOpen(false);
-    done();
-  }
+  const cancel = (): unknown => run((call) => call("POST /faxes/{message}/cancel", { path: { message: said.number } }));
+  const close = (): void => setOpen(false);
   return (
     <>
       {pages && (
@@ -74,14 +65,14 @@ export function FaxMessage({ detail, said, fax, isRecent, mayAct, done }: Props)
       )}
       <Status said={said} fax={fax} />
       <div className="row">
-        {path && (
+        {hash && (
           <Button size="small" onClick={() => setOpen(!isOpen)}>
             {t("faxOpen")}
           </Button>
         )}
         {(said.fate === "waiting" || said.fate === "sending") && (
-          <Popconfirm title={t("faxStopAsk")} okText={t("faxStop")} onConfirm={cancel}>
-            <Button size="small">{t("faxStop")}</Button>
+          <Popconfirm title={t("faxStopAsk")} okText={t("stopSending")} onConfirm={cancel}>
+            <Button size="small">{t("stopSending")}</Button>
           </Popconfirm>
         )}
       </div>
@@ -92,7 +83,7 @@ export function FaxMessage({ detail, said, fax, isRecent, mayAct, done }: Props)
           <p>{fax.text}</p>
         </details>
       )}
-      <Wrong error={error ?? failure} />
+      <Wrong error={failure} />
       {isOpen && pages && <Viewer detail={detail} said={said} pages={pages} mayAct={mayAct} close={close} />}
     </>
   );

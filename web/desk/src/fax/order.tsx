@@ -1,33 +1,31 @@
 // Faxes a work order's description and files, and notes that in the order. The reporter's details are left out.
 
-import { App } from "antd";
 import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk } from "../context";
-import { wrong } from "../desk";
-import { newId, ORDERS } from "../orders/asking";
+import { useNames } from "../names";
 import { useWords } from "../orders/words";
 import { isAtLeast } from "../rights";
+import { useWrite } from "../write";
 import { FaxButton } from "./send";
 
 export function OrderFax({ detail, files }: { detail: Http.OrderDetail; files: Http.Attachment[] }): ReactNode {
-  const { api, person } = useDesk();
-  const { t, name, content } = useWords();
-  const { message } = App.useApp();
+  const { person } = useDesk();
+  const { t, content } = useWords();
+  const names = useNames();
+  const { run } = useWrite();
   const { order } = detail;
   if (!isAtLeast(person, "agent", "conversations")) return null;
 
   function note(number: number): void {
     if (!detail.verbs.includes("note")) return;
     const json: Http.OrderAct = { verb: "note", text: t("faxOrderNote", { number }) };
-    api
-      .ask(`${ORDERS}/${order.number}?command=${newId()}`, { method: "POST", json })
-      .catch((error: unknown) => message.error(wrong(error)));
+    void run((call) => call("POST /orders/{order}", { path: { order: order.number }, json }));
   }
   const isConfidential = typeof detail.masked_text === "string";
   const initial = {
-    subject: `${name(detail.type)} ${order.number}`,
+    subject: `${names.of(detail.type)} ${order.number}`,
     text: content(detail.masked_text ?? order.text),
     // Files cannot be masked.
     files: isConfidential ? [] : files.map(({ hash, name }) => ({ hash, name })),

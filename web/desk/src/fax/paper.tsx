@@ -63,11 +63,11 @@ export function Pager({
   const { t } = useText();
   return (
     <span className="row">
-      <Button aria-label={t("faxPrevious")} disabled={index === 0} onClick={() => show(index - 1)}>
+      <Button aria-label={t("previousPage")} disabled={index === 0} onClick={() => show(index - 1)}>
         ‹
       </Button>
       {t("faxPageOf", { page: index + 1, pages: count })}
-      <Button aria-label={t("faxNext")} disabled={index + 1 >= count} onClick={() => show(index + 1)}>
+      <Button aria-label={t("nextPage")} disabled={index + 1 >= count} onClick={() => show(index + 1)}>
         ›
       </Button>
     </span>

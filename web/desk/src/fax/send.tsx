@@ -5,16 +5,13 @@ import { type ReactElement, type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
+import { FormNotice, useForm } from "../form";
 import { useInboxSetup } from "../inbox/asking";
-import { codeOf, newId, useDraft, useWork } from "../orders/asking";
 import { Attach, Form, Wrong } from "../orders/parts";
+import type { Call } from "../routes";
+import { useWrite } from "../write";
 import { Pager, Paper } from "./paper";
 import { type FaxPage, readPdf } from "./pdf";
-
-export const FAXES = "/api/v1/faxes";
-
-/** The command is kept until the server has answered, so that a retry sends no second fax. */
-type Draft = Partial<Http.NewFax> & { command?: string | undefined };
 
 interface Props {
   /** The name under which what is typed is kept. */
@@ -44,41 +41,27 @@ export function SendFax({ draft: name, initial, sent, close }: Props & { close: 
   const { t } = useText();
   const { message } = App.useApp();
   const channels = useFaxChannels();
-  const sending = useWork();
-  const previewing = useWork();
-  const [draft, keep] = useDraft<Draft>(`fax.${name}`);
+  const previewing = useWrite({ isInline: true });
+  const form = useForm<Partial<Http.NewFax>>({ name: `${name}.fax`, saved: {}, save });
   const [preview, setPreview] = useState<{ of: string; pages: FaxPage[]; index: number }>();
-  const { command = newId(), ...fax } = {
-    channel: channels[0]?.id ?? "",
-    to: "",
-    text: "",
-    files: [],
-    ...initial,
-    ...draft,
-  };
-  const edit = (changes: Draft): void => keep({ ...draft, command: undefined, ...changes });
+  const fax = { channel: channels[0]?.id ?? "", to: "", text: "", files: [], ...initial, ...form.value };
+  const edit = form.change;
   const isComplete = fax.to.trim() !== "" && (fax.text.trim() !== "" || fax.files.length > 0);
 
   async function showPreview(): Promise<void> {
-    const pages = await readPdf(await api.file(`${FAXES}/preview`, { method: "POST", json: fax }));
+    const pages = await readPdf(await api.download("POST /faxes/preview", { json: fax }));
     setPreview({ of: JSON.stringify(fax), pages, index: 0 });
   }
 
   function discard(): void {
-    keep(undefined);
+    form.discard();
     close();
   }
 
-  async function send(): Promise<void> {
-    edit({ command });
-    const { number } = await api
-      .ask<Http.ConversationResult>(`${FAXES}?command=${command}`, { method: "POST", json: fax })
-      .catch((failure: unknown) => {
-        if (!["unavailable", "unknown"].includes(codeOf(failure) ?? "")) edit({});
-        throw failure;
-      });
+  async function save(_: unknown, call: Call): Promise<void> {
+    const { number } = await call("POST /faxes", { json: fax });
     message.success(<a href={`#/inbox/${number}`}>{t("faxQueued", { number })}</a>);
-    discard();
+    close();
     sent?.(number);
   }
 
@@ -86,7 +69,7 @@ export function SendFax({ draft: name, initial, sent, close }: Props & { close: 
   const title = t(fax.forward ? "faxForward" : fax.conversation ? "faxReply" : "faxSend");
   return (
     <Modal open centered title={title} width={720} footer={null} onCancel={close}>
-      <Form send={() => isComplete && sending.does(send)}>
+      <Form send={() => isComplete && form.submit()}>
         {!fax.conversation && channels.length > 1 && (
           <Radio.Group
             aria-label={t("inboxChannel")}
@@ -131,13 +114,13 @@ export function SendFax({ draft: name, initial, sent, close }: Props & { close: 
           {t("faxCover")}
         </Checkbox>
         <Wrong error={previewing.error} />
-        <Wrong error={sending.error} />
+        <FormNotice form={form} />
         <div className="row">
-          <Button type="primary" htmlType="submit" title="Ctrl+Enter" disabled={!isComplete} loading={sending.isBusy}>
+          <Button type="primary" htmlType="submit" title="Ctrl+Enter" disabled={!isComplete} loading={form.isBusy}>
             {t("inboxSend")}
           </Button>
-          <Button disabled={!isComplete} loading={previewing.isBusy} onClick={() => previewing.does(showPreview)}>
-            {t("faxPreview")}
+          <Button disabled={!isComplete} loading={previewing.isBusy} onClick={() => previewing.run(showPreview)}>
+            {t("preview")}
           </Button>
           <Button onClick={discard}>{t("throwAway")}</Button>
         </div>

@@ -1,7 +1,6 @@
 // The texts of fax.
 
 export const fax = {
-  faxTitle: ["Fax", "传真"],
   faxSend: ["Send fax", "发传真"],
   faxReply: ["Reply by fax", "传真回复"],
   faxForward: ["Forward by fax", "传真转发"],
@@ -10,17 +9,12 @@ export const fax = {
   faxHeaderHint: ["(leave empty for the usual one)", "（不填则使用默认页眉）"],
   faxMessageHint: ["A message, printed before the attached files", "留言，打印在附件之前"],
   faxCover: ["Add a cover page", "添加封面"],
-  faxPreview: ["Preview", "预览"],
   faxQueued: ["The fax is queued in conversation {number}.", "传真已排队，见会话 {number}。"],
   faxOrderNote: ["A fax was queued in conversation {number}.", "传真已排队，见会话 {number}。"],
   faxOpen: ["Open fax", "查看传真"],
-  faxStop: ["Stop sending", "停止发送"],
   faxStopAsk: ["Stop this fax? Pages that were sent cannot be recalled.", "停止发送此传真？已发出的页面无法撤回。"],
   faxPageOf: ["Page {page} of {pages}", "第 {page} 页，共 {pages} 页"],
-  faxPrevious: ["Previous page", "上一页"],
-  faxNext: ["Next page", "下一页"],
   faxRotate: ["Rotate", "旋转"],
-  faxUndo: ["Undo", "撤销"],
   faxZoom: ["Zoom in", "放大"],
   faxTool: ["Tool", "工具"],
   faxRead: ["View", "查看"],
@@ -45,7 +39,6 @@ export const fax = {
   faxRecognised: ["Recognised text (may contain errors)", "识别出的文字（可能有误）"],
   faxNotRecognised: ["Not all text can be searched: {why}", "部分或全部文字无法搜索：{why}"],
   faxBusy: ["The line was busy", "对方占线"],
-  faxNoAnswer: ["No answer", "无人接听"],
   faxInvalidNumber: ["The number does not exist", "空号或号码错误"],
   faxNotAllowed: ["This number cannot be dialled", "不允许呼叫此号码"],
   faxCallFailed: ["The call failed", "呼叫失败"],

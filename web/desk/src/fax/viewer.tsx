@@ -5,10 +5,12 @@ import { type PointerEvent, type ReactElement, useRef, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
-import { useAct } from "../inbox/asking";
-import { useDraft, useWork } from "../orders/asking";
+import { useForm } from "../form";
+import { act } from "../inbox/asking";
 import { Pick, useUpload, Wrong } from "../orders/parts";
 import { save } from "../reports/workbook";
+import type { Call } from "../routes";
+import { useWrite } from "../write";
 import { type Annotation, annotated, drawLine, type Point, sealOf } from "./drawing";
 import { Pager, Paper } from "./paper";
 import { type FaxPage, writePdf } from "./pdf";
@@ -34,15 +36,15 @@ function pointOf({ currentTarget: canvas, clientX, clientY }: PointerEvent<HTMLC
 export function Viewer({ detail: { conversation, messages }, said, pages, mayAct, close }: Props): ReactElement {
   const { person } = useDesk();
   const { t } = useText();
-  const act = useAct();
   const upload = useUpload();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [index, setIndex] = useState(0);
   const [isZoomed, setZoomed] = useState(false);
   const [tool, setTool] = useState<Tool>("read");
   const [words, setWords] = useState({ text: "", stamp: t("faxStampReceived") });
-  const [seal, keepSeal] = useDraft<string>("fax.seal");
-  const [byPage = {}, keep] = useDraft<Record<number, Annotation[]>>(`fax.annotations.${said.number}`);
+  const { value: seal, set: keepSeal } = useForm({ name: "fax.seal", saved: "" });
+  const draft = `conversation.${conversation.number}.fax.${said.number}`;
+  const { value: byPage, set: keep } = useForm<Record<number, Annotation[]>>({ name: `${draft}.marks`, saved: {} });
   const [sending, setSending] = useState<Partial<Http.NewFax>>();
   const line = useRef<Point[]>(undefined);
   const annotations = byPage[index] ?? [];
@@ -82,8 +84,8 @@ export function Viewer({ detail: { conversation, messages }, said, pages, mayAct
     return new File([writePdf(all)], name, { type: "application/pdf" });
   }
 
-  async function saveAsNote(): Promise<void> {
-    await act(conversation.number, { verb: "whisper", files: [await upload(await copy())] });
+  async function saveAsNote(call: Call): Promise<void> {
+    await act(call, conversation.number, { verb: "whisper", files: [await upload(await copy())] });
     close();
   }
 
@@ -97,16 +99,16 @@ export function Viewer({ detail: { conversation, messages }, said, pages, mayAct
   }
 
   function sent(): void {
-    keep(undefined);
+    keep({});
     close();
   }
 
   if (sending) {
-    const draft = `${sending.forward}.${said.number}.${sending.files?.[0]?.hash}`;
-    return <SendFax draft={draft} initial={sending} close={() => setSending(undefined)} sent={sent} />;
+    const own = `${draft}.${sending.forward}.${sending.files?.[0]?.hash}`;
+    return <SendFax draft={own} initial={sending} close={() => setSending(undefined)} sent={sent} />;
   }
   return (
-    <Modal open centered title={`${t("faxTitle")} ${said.conversation}`} width={980} footer={null} onCancel={close}>
+    <Modal open centered title={`${t("fax")} ${said.conversation}`} width={980} footer={null} onCancel={close}>
       <div className="stack" data-testid="fax-viewer">
         <div className="row">
           <Pager index={index} count={pages.length} show={setIndex} />
@@ -115,7 +117,7 @@ export function Viewer({ detail: { conversation, messages }, said, pages, mayAct
             disabled={annotations.length === 0}
             onClick={() => keep({ ...byPage, [index]: annotations.slice(0, -1) })}
           >
-            {t("faxUndo")}
+            {t("undo")}
           </Button>
           <Checkbox checked={isZoomed} onChange={(event) => setZoomed(event.target.checked)}>
             {t("faxZoom")}
@@ -138,7 +140,7 @@ export function Viewer({ detail: { conversation, messages }, said, pages, mayAct
             />
           )}
           {tool === "seal" && (
-            <Pick label={t("faxChooseSeal")} isBusy={false} take={(file) => does(() => sealOf(file).then(keepSeal))} />
+            <Pick label={t("faxChooseSeal")} isBusy={false} take={(file) => run(() => sealOf(file).then(keepSeal))} />
           )}
           {(tool === "text" || tool === "stamp" || (tool === "seal" && seal)) && (
             <span className="soft">{t("faxPlace")}</span>
@@ -161,15 +163,15 @@ export function Viewer({ detail: { conversation, messages }, said, pages, mayAct
         <Wrong error={error} />
         <div className="row">
           {mayAct && conversation.kind === "fax" && (
-            <Button type="primary" loading={isBusy} onClick={() => does(() => send(false))}>
+            <Button type="primary" loading={isBusy} onClick={() => run(() => send(false))}>
               {t("faxReply")}
             </Button>
           )}
-          {mayAct && <Button onClick={() => does(() => send(true))}>{t("faxForward")}</Button>}
-          <Button disabled={!isAnnotated} onClick={() => does(saveAsNote)}>
+          {mayAct && <Button onClick={() => run(() => send(true))}>{t("faxForward")}</Button>}
+          <Button disabled={!isAnnotated} onClick={() => run(saveAsNote)}>
             {t("faxSaveNote")}
           </Button>
-          <Button onClick={() => does(async () => save(await copy(), name))}>{t("faxDownload")}</Button>
+          <Button onClick={() => run(async () => save(await copy(), name))}>{t("faxDownload")}</Button>
         </div>
       </div>
     </Modal>

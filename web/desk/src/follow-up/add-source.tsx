@@ -3,18 +3,22 @@
 import { Alert, Button, Checkbox, Drawer, Radio } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
-
-import { CAMPAIGNS, send, useCampaign } from "../campaigns/api";
+import { useFilters } from "../address";
+import { statePath, useCampaign } from "../campaigns/api";
+import { Notes, Table } from "../campaigns/parts";
 import { ConsentValues } from "../campaigns/planner/consent";
 import { useDesk, useText } from "../context";
 import { errorText } from "../errors";
-import { newId, useWork } from "../orders/asking";
+import { FormNotice, useForm } from "../form";
+import { isSame } from "../merge";
 import { Wrong } from "../orders/parts";
 import { Figure, Sheet } from "../parts";
+import { useRead } from "../read";
 import type { Key } from "../text";
-import { type Kind, type Origin, useChoices } from "./api";
+import { useWrite } from "../write";
+import type { Kind, Origin } from "./api";
 import { Choice, TextField } from "./inputs";
-import { KINDS, Notes, SKIPS } from "./list-source";
+import { KINDS, SKIPS } from "./list-source";
 import { CustomerFields, MissedCallFields, type OriginProps, WorkOrderFields } from "./record-fields";
 import { NO_TABLE, TableFields } from "./table-fields";
 
@@ -23,8 +27,8 @@ const INTERVALS: Record<string, Key> = {
   10: "sourceEvery10Seconds",
   60: "sourceEveryMinute",
   900: "sourceEvery15Minutes",
-  3600: "sourceEveryHour",
-  86400: "sourceEveryDay",
+  3600: "everyHour",
+  86400: "everyDay",
 };
 
 function blank(kind: Kind, choices: Http.FollowUpChoices): Http.NewListSource {
@@ -40,19 +44,19 @@ function blank(kind: Kind, choices: Http.FollowUpChoices): Http.NewListSource {
   }
 }
 
-export function AddSourceList({ campaign, onAdded }: { campaign: number; onAdded?: () => void }): ReactElement {
+/** The address says that the drawer is open, so that a question about unsaved changes can lead back to it. */
+export function AddSourceList({ campaign }: { campaign: number }): ReactElement {
   const { t } = useText();
-  const [isOpen, setOpen] = useState(false);
-  const added = (): void => {
-    setOpen(false);
-    onAdded?.();
-  };
+  const [{ dialog }, setFilters] = useFilters();
+  const { answer, error } = useRead("GET /follow-up/choices", dialog === "source" ? {} : undefined);
+  const close = (): void => setFilters({ dialog: "" });
   return (
     <>
-      <Button onClick={() => setOpen(true)}>{t("sourceAdd")}</Button>
-      {isOpen && (
-        <Drawer open size={820} title={t("sourceAdd")} mask={{ closable: false }} onClose={() => setOpen(false)}>
-          <Loaded campaign={campaign} added={added} />
+      <Button onClick={() => setFilters({ dialog: "source" })}>{t("sourceAdd")}</Button>
+      {dialog === "source" && (
+        <Drawer open size={820} title={t("sourceAdd")} mask={{ closable: false }} onClose={close}>
+          <Wrong error={error} />
+          {answer && <SourceForm campaign={campaign} choices={answer} close={close} />}
         </Drawer>
       )}
     </>
@@ -61,13 +65,8 @@ export function AddSourceList({ campaign, onAdded }: { campaign: number; onAdded
 
 interface FormProps {
   campaign: number;
-  added: () => void;
-}
-
-function Loaded(props: FormProps): ReactElement | null {
-  const { answer, error } = useChoices();
-  if (answer) return <SourceForm {...props} choices={answer} />;
-  return error ? <Alert type="error" showIcon title={error} /> : null;
+  choices: Http.FollowUpChoices;
+  close: () => void;
 }
 
 function OriginFields({ from, ...others }: OriginProps<Origin>): ReactElement {
@@ -83,30 +82,46 @@ function OriginFields({ from, ...others }: OriginProps<Origin>): ReactElement {
   }
 }
 
-function SourceForm({ campaign, added, choices }: FormProps & { choices: Http.FollowUpChoices }): ReactElement {
+function SourceForm({ campaign, choices, close }: FormProps): ReactElement {
   const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const { run, isBusy, error } = useWrite({ isInline: true });
   const settings = useCampaign(campaign).answer?.settings;
-  const [source, setSource] = useState(blank("customers", choices));
-  const [typedName, setName] = useState<string>();
-  // A preview holds only for the source that it was made of. Its id keeps a repeated request from adding two lists.
-  const [seen, setSeen] = useState<{ source: Http.NewListSource; preview: Http.SourcePreview; id: string }>();
+  const form = useForm({
+    name: `campaign.${campaign}.source`,
+    saved: blank("customers", choices),
+    about: statePath(campaign),
+  });
+  const { name: typedName, ...source } = form.value;
+  const { change } = form;
+  // A preview holds only for the source that it was made of.
+  const [seen, setSeen] = useState<{ source: Http.NewListSource; preview: Http.SourcePreview }>();
   const { from } = source;
-  const current = seen?.source === source ? seen : undefined;
+  const current = isSame(seen?.source, source) ? seen : undefined;
   const name = typedName ?? ((from.kind === "database" && from.table) || t(KINDS[from.kind][0]));
-  const questions = [...(settings?.questions ?? []), ...(settings?.form ?? [])].map((one) => one.name);
-  const change = (more: Partial<Http.NewListSource>): void => setSource({ ...source, ...more });
+  const questions = [
+    ...(settings?.questions ?? []).map((one) => ({ value: one.name, label: one.text })),
+    ...(settings?.form ?? []).map((one) => ({ value: one.name, label: one.label })),
+  ];
   const isComplete =
     from.kind === "database"
       ? from.key_column !== "" && from.phone_columns.length > 0
       : from.kind !== "work-orders" || from.types.length > 0;
+  const path = { campaign };
   async function preview(): Promise<void> {
-    const path = `${CAMPAIGNS}/${campaign}/sources/preview`;
-    setSeen({ source, id: newId(), preview: await api.ask(path, { method: "POST", json: source }) });
+    setSeen({ source, preview: await api.call("POST /campaigns/{campaign}/sources/preview", { path, json: source }) });
   }
-  const add = (): Promise<void> =>
-    send(api, "POST", `/${campaign}/sources?command=${current?.id}`, { ...source, name }).then(added);
+  // The list takes its rules and questions from the campaign's settings.
+  const add = (): Promise<boolean> =>
+    form.submit(async (_, call) => {
+      await api.settle(`/campaigns/${campaign}`);
+      await call("POST /campaigns/{campaign}/sources", { path, json: { ...source, name } });
+      close();
+    });
+  function cancel(): void {
+    form.discard();
+    close();
+  }
   return (
     <div className="stack">
       <Radio.Group
@@ -114,11 +129,11 @@ function SourceForm({ campaign, added, choices }: FormProps & { choices: Http.Fo
         aria-label={t("sourceKind")}
         options={Object.entries(KINDS).map(([value, [label]]) => ({ value, label: t(label) }))}
         value={from.kind}
-        onChange={(event) => setSource(blank(event.target.value, choices))}
+        onChange={(event) => form.set(blank(event.target.value, choices))}
       />
       <div className="soft">{t(KINDS[from.kind][1])}</div>
       <Sheet>
-        <div className="source-fields">
+        <div className="plan-fields">
           <OriginFields
             from={from}
             change={(more) => change({ from: { ...from, ...more } as Origin })}
@@ -128,8 +143,8 @@ function SourceForm({ campaign, added, choices }: FormProps & { choices: Http.Fo
         </div>
       </Sheet>
       <Sheet>
-        <div className="source-fields">
-          <TextField label="sourceListName" value={name} change={setName} />
+        <div className="plan-fields">
+          <TextField label="sourceListName" value={name} change={(name) => change({ name })} />
           <Choice
             label="sourceRead"
             options={Object.entries(INTERVALS).map(([value, label]) => ({ value, label: t(label) }))}
@@ -143,7 +158,7 @@ function SourceForm({ campaign, added, choices }: FormProps & { choices: Http.Fo
             change={(consent) => change({ consent: consent || null })}
           />
           <Checkbox
-            className="source-wide"
+            className="plan-long"
             checked={source.allow_unknown_numbers ?? false}
             onChange={(event) => change({ allow_unknown_numbers: event.target.checked })}
           >
@@ -156,17 +171,19 @@ function SourceForm({ campaign, added, choices }: FormProps & { choices: Http.Fo
           type={current ? "default" : "primary"}
           loading={isBusy && !current}
           disabled={!isComplete}
-          onClick={() => does(preview)}
+          onClick={() => run(preview)}
         >
-          {t("sourcePreview")}
+          {t("preview")}
         </Button>
         {current && (
-          <Button type="primary" loading={isBusy} onClick={() => does(add)}>
+          <Button type="primary" loading={form.isBusy} onClick={add}>
             {t("sourceAddList")}
           </Button>
         )}
+        <Button onClick={cancel}>{t("cancel")}</Button>
       </div>
       <Wrong error={error} />
+      <FormNotice form={form} />
       <ConsentValues campaign={campaign} values={current?.preview.consent_values} onDecided={preview} />
       {current && <Preview preview={current.preview} />}
     </div>
@@ -177,16 +194,16 @@ function Preview({ preview }: { preview: Http.SourcePreview }): ReactElement {
   const { t, language } = useText();
   const { rows = 0, loaded = 0 } = preview.counts;
   return (
-    <Sheet title={t("sourcePreview")} data-testid="source-preview">
+    <Sheet title={t("preview")} data-testid="source-preview">
       <div className="stack" role="status">
-        <div className="source-figures">
+        <div className="plan-figures">
           <Figure title={t("sourceRows")} value={rows} />
           <Figure title={t("sourceLeads")} value={loaded} tone="free" />
           <Figure title={t("sourceSkipped")} value={rows - loaded} tone={rows > loaded ? "talks" : undefined} />
         </div>
         {preview.is_partial && <Alert type="info" showIcon title={t("sourcePartial")} />}
         <Notes of={preview} />
-        <ul className="source-notes soft">
+        <ul className="plan-notes soft">
           {[...preview.problems.entries()].map(([place, { key, reason, error }]) => (
             <li key={place}>
               {key}
@@ -196,28 +213,19 @@ function Preview({ preview }: { preview: Http.SourcePreview }): ReactElement {
           ))}
         </ul>
         {preview.first.length > 0 && (
-          <table className="list">
-            <thead>
-              <tr>
-                <th>{t("name")}</th>
-                <th>{t("sourcePhone")}</th>
-                <th>{t("sourceVariables")}</th>
+          <Table title="sourceLeads" headings={["name", "phone", "sourceVariables"]}>
+            {preview.first.map(({ name, phones, fields = {} }) => (
+              <tr key={phones[0]}>
+                <td>{name}</td>
+                <td>{phones.join(", ")}</td>
+                <td className="plan-notes">
+                  {Object.entries(fields)
+                    .map(([field, value]) => `{${field}} ${value}`)
+                    .join(" · ")}
+                </td>
               </tr>
-            </thead>
-            <tbody>
-              {preview.first.map(({ name, phones, fields = {} }) => (
-                <tr key={phones[0]}>
-                  <td>{name}</td>
-                  <td>{phones.join(", ")}</td>
-                  <td className="source-notes">
-                    {Object.entries(fields)
-                      .map(([field, value]) => `{${field}} ${value}`)
-                      .join(" · ")}
-                  </td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
+            ))}
+          </Table>
         )}
       </div>
     </Sheet>

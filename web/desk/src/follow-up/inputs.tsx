@@ -1,8 +1,9 @@
 // Labelled inputs, and rows of them that are added and removed.
 
 import { Button, Input, InputNumber, Select } from "antd";
-import { type ReactElement, type ReactNode, useId } from "react";
+import type { ReactElement, ReactNode } from "react";
 
+import { Labelled } from "../campaigns/parts";
 import { useText } from "../context";
 import type { Key } from "../text";
 
@@ -13,86 +14,60 @@ export interface Option {
 
 export const plain = (values: string[]): Option[] => values.map((value) => ({ value, label: value }));
 
-interface Labelled {
+interface Labels {
   label: Key;
   help?: Key;
 }
 
-interface Props<T> extends Labelled {
+interface Props<T> extends Labels {
   value: T | null | undefined;
   change: (value: T) => void;
 }
 
-function Field({ label, help, input }: Labelled & { input: (id: string) => ReactNode }): ReactElement {
+function Field({ label, help, children }: Labels & { children: ReactElement<{ id?: string }> }): ReactElement {
   const { t } = useText();
-  const id = useId();
   return (
-    <div className="source-field">
-      <label htmlFor={id}>{t(label)}</label>
-      {input(id)}
-      {help && <div className="soft small">{t(help)}</div>}
-    </div>
+    <Labelled label={t(label)} help={help && t(help)}>
+      {children}
+    </Labelled>
   );
 }
 
 export function TextField({ value, change, ...others }: Props<string>): ReactElement {
   return (
-    <Field
-      {...others}
-      input={(id) => (
-        <Input id={id} autoComplete="off" value={value ?? ""} onChange={(event) => change(event.target.value)} />
-      )}
-    />
+    <Field {...others}>
+      <Input autoComplete="off" value={value ?? ""} onChange={(event) => change(event.target.value)} />
+    </Field>
   );
 }
 
 export function NumberField({ value, change, ...others }: Props<number>): ReactElement {
   return (
-    <Field
-      {...others}
-      input={(id) => (
-        <InputNumber id={id} min={0} precision={0} value={value ?? null} onChange={(typed) => change(typed ?? 0)} />
-      )}
-    />
+    <Field {...others}>
+      <InputNumber min={0} precision={0} value={value ?? null} onChange={(typed) => change(typed ?? 0)} />
+    </Field>
   );
 }
 
 type ChoiceProps<T> = Props<T> & { options: Option[]; isOptional?: boolean };
 
+const BY_LABEL = { optionFilterProp: "label" };
+
 /** An optional choice is cleared to the empty text. */
 export function Choice({ value, change, options, isOptional = false, ...others }: ChoiceProps<string>): ReactElement {
+  const choose = (chosen: string | undefined): void => change(chosen ?? "");
   return (
-    <Field
-      {...others}
-      input={(id) => (
-        <Select
-          id={id}
-          showSearch={{ optionFilterProp: "label" }}
-          allowClear={isOptional}
-          options={options}
-          value={value || null}
-          onChange={(chosen) => change(chosen ?? "")}
-        />
-      )}
-    />
+    <Field {...others}>
+      <Select showSearch={BY_LABEL} allowClear={isOptional} options={options} value={value || null} onChange={choose} />
+    </Field>
   );
 }
 
 export function Choices({ value, change, options, ...others }: ChoiceProps<string[]>): ReactElement {
   return (
-    <Field
-      {...others}
-      input={(id) => (
-        <Select
-          id={id}
-          mode="multiple"
-          showSearch={{ optionFilterProp: "label" }}
-          options={options}
-          value={value ?? []}
-          onChange={change}
-        />
-      )}
-    />
+    <Field {...others}>
+      <Select mode="multiple" showSearch={BY_LABEL} options={options} value={value ?? []} onChange={change} />
+    </Field>
   );
 }
 
@@ -106,7 +81,7 @@ export function Rows<T>({ label, help, value, change, add, blank, row }: RowsPro
   const { t } = useText();
   const rows = value ?? [];
   return (
-    <fieldset className="source-rows source-wide">
+    <fieldset className="source-rows plan-long">
       <legend>{t(label)}</legend>
       {help && <div className="soft small">{t(help)}</div>}
       {[...rows.entries()].map(([place, one]) => (

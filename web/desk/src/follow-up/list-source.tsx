@@ -3,21 +3,20 @@
 import { Alert, Button } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
-
-import { CAMPAIGNS, POLL_MS, send } from "../campaigns/api";
-import { useDesk, useText } from "../context";
+import { AT_ONCE, POLLED } from "../campaigns/api";
+import { Notes } from "../campaigns/parts";
+import { useText } from "../context";
 import { errorText, sentence } from "../errors";
-import { useWork } from "../orders/asking";
-import { Wrong } from "../orders/parts";
 import { When } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import type { Key } from "../text";
+import { useWrite } from "../write";
 import type { Kind } from "./api";
 
 /** The name and the description of each kind. */
 export const KINDS: Record<Kind, [Key, Key]> = {
-  customers: ["sourceCustomers", "sourceCustomersHelp"],
-  "missed-calls": ["sourceMissed", "sourceMissedHelp"],
+  customers: ["customers", "sourceCustomersHelp"],
+  "missed-calls": ["missedCalls", "sourceMissedHelp"],
   "work-orders": ["sourceOrders", "sourceOrdersHelp"],
   database: ["sourceDatabase", "sourceDatabaseHelp"],
 };
@@ -43,31 +42,21 @@ const DUTIES: Record<Http.SourceDuty, Key> = {
   write: "sourceWriteFails",
 };
 
-export function Notes({ of }: { of: { notes: string[]; notes_zh: string[] } }): ReactElement {
-  const { language } = useText();
-  return (
-    <ul className="source-notes">
-      {(language === "zh" ? of.notes_zh : of.notes).map((note) => (
-        <li key={note}>{note}</li>
-      ))}
-    </ul>
-  );
-}
-
 /** Nothing for a list without a source. */
 export function ListSource({ campaign, list }: { campaign: number; list: number }): ReactElement | null {
-  const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
-  const { answer } = useGet<Http.ListSources>(`${CAMPAIGNS}/${campaign}/sources`, { everyMs: POLL_MS });
+  const { run, isBusy } = useWrite();
+  const { answer } = useRead("GET /campaigns/{campaign}/sources", { path: { campaign } }, POLLED);
   const status = answer?.sources.find((one) => one.list === list);
   if (!status) return null;
   const { source, state, read_ms, withdrawn, writes, errors } = status;
   const { from } = source;
   const seconds = source.every_seconds ?? 0;
   const isStopped = state === "stopped";
-  const setStopped = (stopped: boolean): void =>
-    does(() => send(api, "PUT", `/${campaign}/sources/${list}`, { stopped }));
+  const setStopped = (stopped: boolean): Promise<boolean> =>
+    run((call) =>
+      call("PUT /campaigns/{campaign}/sources/{list}", { path: { campaign, list }, json: { stopped } }, AT_ONCE),
+    );
   const facts = [
     from.kind === "database" ? `${from.database} / ${from.schema}.${from.table}` : t(KINDS[from.kind][0]),
     state === "watching" && seconds % 60 === 0
@@ -101,7 +90,6 @@ export function ListSource({ campaign, list }: { campaign: number; list: number 
           </Button>
         )}
       </div>
-      <Wrong error={error} />
       <Failures status={status} />
       <Skipped status={status} />
     </div>
@@ -131,7 +119,7 @@ function Failures({ status: { errors, writes } }: { status: Http.ListSourceStatu
           showIcon
           title={t("sourceWritesFailed", { count: writes.failed })}
           description={
-            <ul className="source-notes">
+            <ul className="plan-notes">
               {[...writes.failures.entries()].map(([place, { key, error }]) => (
                 <li key={place}>
                   {key}
@@ -156,7 +144,7 @@ function Skipped({ status }: { status: Http.ListSourceStatus }): ReactElement | 
       <summary>{t("sourceCounts", { rows, skipped: rows - loaded })}</summary>
       <Notes of={status} />
       {status.skipped.length > 0 && <div className="soft">{t("sourceLastSkipped")}</div>}
-      <ul className="source-notes soft">
+      <ul className="plan-notes soft">
         {[...status.skipped.entries()].map(([place, { key, reason }]) => (
           <li key={place}>
             {key ?? "–"}

@@ -1,17 +1,17 @@
 // The SMS or mail for people whom a campaign could not reach, and what became of those messages.
 
-import { Alert, Button, Input } from "antd";
-import { type ReactElement, useId, useState } from "react";
+import { Button, Input } from "antd";
+import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
-
-import { CAMPAIGNS, POLL_MS, send } from "../campaigns/api";
-import { useDesk, useText } from "../context";
-import { useWork } from "../orders/asking";
+import { statePath } from "../campaigns/api";
+import { Labelled } from "../campaigns/parts";
+import { useText } from "../context";
+import { FormNotice, useForm } from "../form";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { Figure, Sheet } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import type { Key } from "../text";
-import { useChoices } from "./api";
 import { Choice, plain } from "./inputs";
 
 const STATES: Record<string, Key> = {
@@ -26,40 +26,50 @@ const STATES: Record<string, Key> = {
 const VARIABLES = "{name} {phone} {campaign} {caller_id} {reference}";
 
 export function UnreachedNotice({ campaign }: { campaign: number }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
-  const path = `/${campaign}/unreached-notice`;
-  const { answer, error: unread } = useGet<Http.UnreachedNoticeStatus>(CAMPAIGNS + path, { everyMs: POLL_MS });
-  const choices = useChoices().answer;
-  const [draft, setDraft] = useState<Http.UnreachedNotice>();
-  const notice = draft ?? answer?.notice;
+  const path = { campaign };
+  const { answer, error } = useRead("GET /campaigns/{campaign}/unreached-notice", { path }, { throttleMs: 3_000 });
+  const choices = useRead("GET /follow-up/choices", {}).answer;
+  const form = useForm({
+    name: `campaign.${campaign}.notice`,
+    saved: answer && (answer.notice ?? null),
+    about: statePath(campaign),
+    save: (json, call) =>
+      json
+        ? call("PUT /campaigns/{campaign}/unreached-notice", { path, json })
+        : call("DELETE /campaigns/{campaign}/unreached-notice", { path }),
+  });
+  const { value: notice, isDirty, isBusy } = form;
   const channel = choices?.channels[0]?.id;
-  const save = (json?: Http.UnreachedNotice): void =>
-    does(() => send(api, json ? "PUT" : "DELETE", path, json).then(() => setDraft(undefined)));
+  function remove(): void {
+    form.set(null);
+    void form.submit();
+  }
   return (
     <Sheet title={t("unreachedTitle")} data-testid="unreached-notice">
       <div className="stack">
         <div className="soft">{t(choices && !channel ? "unreachedNoChannel" : "unreachedHelp")}</div>
-        {unread && <Alert type="error" showIcon title={unread} />}
-        {notice && choices && <NoticeFields notice={notice} change={setDraft} choices={choices} />}
+        <Wrong error={error} />
+        {notice && choices && <NoticeFields notice={notice} change={form.set} choices={choices} />}
         <div className="row">
-          {answer && !notice && channel && <Button onClick={() => setDraft({ channel })}>{t("unreachedAdd")}</Button>}
-          {draft && (
+          {answer && !notice && !isDirty && channel && (
+            <Button onClick={() => form.set({ channel })}>{t("unreachedAdd")}</Button>
+          )}
+          {isDirty && (
             <>
-              <Button type="primary" loading={isBusy} onClick={() => save(draft)}>
+              <Button type="primary" loading={isBusy} onClick={() => form.submit()}>
                 {t("keep")}
               </Button>
-              <Button onClick={() => setDraft(undefined)}>{t("cancel")}</Button>
+              <Button onClick={form.discard}>{t("cancel")}</Button>
             </>
           )}
-          {answer?.notice && !draft && (
-            <Button loading={isBusy} onClick={() => save()}>
-              {t("unreachedRemove")}
+          {answer?.notice && !isDirty && (
+            <Button loading={isBusy} onClick={remove}>
+              {t("stopSending")}
             </Button>
           )}
         </div>
-        <Wrong error={error} />
+        <FormNotice form={form} />
         {answer && <Counts status={answer} />}
       </div>
     </Sheet>
@@ -74,13 +84,13 @@ interface FieldsProps {
 
 function NoticeFields({ notice, change, choices: { channels, templates } }: FieldsProps): ReactElement {
   const { t } = useText();
-  const id = useId();
+  const nameOf = useNames();
   const template = templates.find((one) => one.id === notice.template);
   return (
-    <div className="source-fields">
+    <div className="plan-fields">
       <Choice
-        label="unreachedChannel"
-        options={channels.map((one) => ({ value: one.id, label: one.name }))}
+        label="channel"
+        options={channels.map((one) => ({ value: one.id, label: nameOf.of(one) }))}
         value={notice.channel}
         change={(channel) => change({ ...notice, channel })}
       />
@@ -91,17 +101,14 @@ function NoticeFields({ notice, change, choices: { channels, templates } }: Fiel
         value={notice.template}
         change={(chosen) => change({ channel: notice.channel, template: chosen || null })}
       />
-      <div className="source-field source-wide">
-        <label htmlFor={id}>{t("unreachedText")}</label>
+      <Labelled isLong label={t("unreachedText")} help={t("unreachedVariables", { variables: VARIABLES })}>
         <Input.TextArea
-          id={id}
           autoSize={{ minRows: 2, maxRows: 12 }}
           disabled={template !== undefined}
           value={template?.text ?? notice.text ?? ""}
           onChange={(event) => change({ channel: notice.channel, text: event.target.value })}
         />
-        <div className="soft small">{t("unreachedVariables", { variables: VARIABLES })}</div>
-      </div>
+      </Labelled>
     </div>
   );
 }
@@ -112,14 +119,14 @@ function Counts({ status: { counts, failures } }: { status: Http.UnreachedNotice
   if (counted.size === 0) return null;
   return (
     <>
-      <div className="source-figures">
+      <div className="plan-figures">
         {Object.entries(STATES)
           .filter(([state]) => counted.has(state))
           .map(([state, label]) => (
             <Figure key={state} title={t(label)} value={counted.get(state)} />
           ))}
       </div>
-      <ul className="source-notes">
+      <ul className="plan-notes">
         {failures.map(({ lead, phone, error }) => (
           <li key={lead}>
             {phone}

@@ -3,26 +3,25 @@
 import { Input } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { useText } from "../context";
-import { useGet } from "../query";
-import { SALES } from "../sales/api";
+import { useNames } from "../names";
+import { useRead } from "../read";
 import { segmentName } from "../sales/parts";
 import type { From } from "./api";
-import { Choice, Choices, NumberField, plain, Rows, TextField } from "./inputs";
+import { Choice, Choices, NumberField, type Option, Rows, TextField } from "./inputs";
 
 export interface OriginProps<T> {
   from: T;
   change: (more: Partial<Omit<T, "kind">>) => void;
   choices: Http.FollowUpChoices;
-  /** The names of the campaign's questions and form fields. */
-  questions: string[];
+  /** The campaign's questions and form fields. */
+  questions: Option[];
 }
 
 export function CustomerFields({ from, change }: OriginProps<From<"customers">>): ReactElement {
   const { t } = useText();
-  const segments = useGet<Http.SegmentOverview>(`${SALES}/segments`).answer?.segments ?? [];
-  const [fields, setFields] = useState<[string, string][]>([]);
+  const segments = useRead("GET /sales/segments", {}).answer?.segments ?? [];
+  const [fields, setFields] = useState(Object.entries(from.fields ?? {}));
   const options = segments.map((segment) => ({
     value: segment.id,
     label: `${segmentName(t, segment)} (${segment.customers})`,
@@ -39,7 +38,7 @@ export function CustomerFields({ from, change }: OriginProps<From<"customers">>)
       <TextField label="sourceWords" help="sourceWordsHelp" value={from.q} change={(q) => change({ q })} />
       <Rows<[string, string]>
         label="sourceCustomerFields"
-        add="sourceAddCondition"
+        add="addCondition"
         blank={["", ""]}
         value={fields}
         change={(rows) => {
@@ -49,8 +48,8 @@ export function CustomerFields({ from, change }: OriginProps<From<"customers">>)
         row={([name, value], set) => (
           <>
             <Input
-              aria-label={t("sourceField")}
-              placeholder={t("sourceField")}
+              aria-label={t("field")}
+              placeholder={t("field")}
               value={name}
               onChange={(event) => set([event.target.value, value])}
             />
@@ -88,12 +87,13 @@ function Times({ from, change }: { from: Timed; change: (more: Timed) => void })
 }
 
 export function MissedCallFields({ from, change, choices }: OriginProps<From<"missed-calls">>): ReactElement {
+  const nameOf = useNames();
   return (
     <>
       <Choices
-        label="sourceQueues"
+        label="queues"
         help="sourceQueuesHelp"
-        options={plain(choices.queues)}
+        options={choices.queues.map((value) => ({ value, label: nameOf("queue", value) }))}
         value={from.queues}
         change={(queues) => change({ queues })}
       />
@@ -103,11 +103,8 @@ export function MissedCallFields({ from, change, choices }: OriginProps<From<"mi
 }
 
 export function WorkOrderFields({ from, change, choices, questions }: OriginProps<From<"work-orders">>): ReactElement {
-  const { language } = useText();
-  const types = choices.order_types.map(({ id, name, name_zh }) => ({
-    value: id,
-    label: (language === "zh" && name_zh) || name || id,
-  }));
+  const nameOf = useNames();
+  const types = choices.order_types.map((type) => ({ value: type.id, label: nameOf.of(type) }));
   return (
     <>
       <Choices label="sourceTypes" options={types} value={from.types} change={(chosen) => change({ types: chosen })} />
@@ -116,7 +113,7 @@ export function WorkOrderFields({ from, change, choices, questions }: OriginProp
         label="sourceRating"
         help="sourceRatingHelp"
         isOptional
-        options={plain(questions)}
+        options={questions}
         value={from.rating_question}
         change={(name) => change({ rating_question: name || null })}
       />

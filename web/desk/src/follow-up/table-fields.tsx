@@ -3,11 +3,10 @@
 import { Alert, Input, Select } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
-
 import { useText } from "../context";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import type { Key } from "../text";
-import { FOLLOW_UP, type From } from "./api";
+import type { From } from "./api";
 import { Choice, Choices, type Option, plain, Rows, TextField } from "./inputs";
 import type { OriginProps } from "./record-fields";
 
@@ -27,11 +26,11 @@ const WRITTEN: Record<Http.WrittenValue, Key> = {
   state: "sourceWriteState",
   outcome: "sourceWriteOutcome",
   "called-at": "sourceWriteTime",
-  attempts: "sourceWriteAttempts",
+  attempts: "attempts",
   result: "sourceWriteResult",
-  amount: "sourceWriteAmount",
+  amount: "amount",
   note: "sourceWriteNote",
-  agent: "sourceWriteAgent",
+  agent: "agent",
   "needs-person": "sourceWritePerson",
   answer: "sourceWriteAnswer",
 };
@@ -62,8 +61,8 @@ type Props = OriginProps<From<"database">>;
 export function TableFields(props: Props): ReactElement {
   const { from, change, choices } = props;
   const { t } = useText();
-  const path = from.database ? `${FOLLOW_UP}/databases/${encodeURIComponent(from.database)}/tables` : undefined;
-  const { answer, error } = useGet<Http.DatabaseTables>(path);
+  const input = from.database ? { path: { database: from.database } } : undefined;
+  const { answer, error } = useRead("GET /follow-up/databases/{database}/tables", input);
   const tables = answer?.tables ?? [];
   const place = tables.findIndex(({ schema, name }) => schema === from.schema && name === from.table);
   const columns = tables[place]?.columns;
@@ -81,7 +80,7 @@ export function TableFields(props: Props): ReactElement {
     });
   }
   if (choices.databases.length === 0) {
-    return <Alert className="source-wide" type="info" showIcon title={t("sourceNoDatabases")} />;
+    return <Alert className="plan-long" type="info" showIcon title={t("sourceNoDatabases")} />;
   }
   return (
     <>
@@ -97,7 +96,7 @@ export function TableFields(props: Props): ReactElement {
         value={columns && String(place)}
         change={chooseTable}
       />
-      {error && <Alert className="source-wide" type="error" showIcon title={error} />}
+      {error && <Alert className="plan-long" type="error" showIcon title={error} />}
       {columns && <Columns {...props} options={plain(columns.map(({ name }) => name))} />}
       {columns && (
         <WriteBack {...props} options={plain(columns.filter((of) => of.is_writable).map(({ name }) => name))} />
@@ -151,7 +150,7 @@ function Columns({ from, change, options }: Props & { options: Option[] }): Reac
         change={(phone_columns) => change({ phone_columns })}
       />
       <TextField
-        label="sourceCountryCode"
+        label="countryCode"
         help="sourceCountryCodeHelp"
         value={from.country_code}
         change={(country_code) => change({ country_code })}
@@ -177,19 +176,14 @@ function Columns({ from, change, options }: Props & { options: Option[] }): Reac
       <Rows<Http.ColumnCondition>
         label="sourceConditions"
         help="sourceConditionsHelp"
-        add="sourceAddCondition"
+        add="addCondition"
         blank={{ column: "", is: "equal", value: "" }}
         value={from.conditions}
         change={(conditions) => change({ conditions })}
         row={(of, set) => (
           <>
-            <Cell
-              label="sourceColumn"
-              options={options}
-              value={of.column}
-              change={(column) => set({ ...of, column })}
-            />
-            <Cell label="sourceComparison" options={comparisons} value={of.is} change={(is) => set({ ...of, is })} />
+            <Cell label="column" options={options} value={of.column} change={(column) => set({ ...of, column })} />
+            <Cell label="comparison" options={comparisons} value={of.is} change={(is) => set({ ...of, is })} />
             {!of.is.endsWith("empty") && (
               <Input
                 aria-label={t("sourceValue")}
@@ -217,12 +211,12 @@ function WriteBack({ from, change, options, questions }: Props & { options: Opti
       change={(write_back) => change({ write_back })}
       row={(to, set) => (
         <>
-          <Cell label="sourceColumn" options={options} value={to.column} change={(column) => set({ ...to, column })} />
+          <Cell label="column" options={options} value={to.column} change={(column) => set({ ...to, column })} />
           <Cell label="sourceValue" options={values} value={to.value} change={(value) => set({ ...to, value })} />
           {to.value === "answer" && (
             <Cell
-              label="sourceQuestion"
-              options={plain(questions)}
+              label="question"
+              options={questions}
               value={to.question}
               change={(question) => set({ ...to, question })}
             />

@@ -11,12 +11,15 @@ import { Api, type Person } from "../api";
 import { loadBranding, useBranding } from "../branding";
 import { DeskContext, TextContext, useText } from "../context";
 import { Desk } from "../desk";
-import { queries } from "../query";
+import { dropErasedDrafts } from "../erased-drafts";
+import { keepCurrent, queries } from "../freshness";
 import { isAtLeast } from "../rights";
 import { firstLanguage, say, type Key, type Language } from "../text";
+import { UnsavedPrompt } from "../unsaved-prompt";
 import { Guarded } from "./guarded";
 import { Frame } from "./frame";
 import { Login } from "./login";
+import { NOTICES } from "./notices";
 import { paint, themeOf } from "./theme";
 
 const Written = lazy(() => import("../inbox/told"));
@@ -60,11 +63,14 @@ function Session() {
 }
 
 export function SignedIn({ desk, leave }: { desk: Desk; leave: () => void }) {
+  useEffect(() => keepCurrent(desk), [desk]);
+  useEffect(() => dropErasedDrafts(desk), [desk]);
   return (
     <DeskContext value={desk}>
       <QueryClientProvider client={queries}>
         <HashRouter useTransitions={false}>
           <Frame leave={leave} />
+          <UnsavedPrompt />
           {isAtLeast(desk.person, "agent", "conversations") && <Guarded><Written /></Guarded>}
         </HashRouter>
       </QueryClientProvider>
@@ -110,7 +116,7 @@ export function Appearance({ children }: { children: ReactNode }) {
   );
   return (
     <ConfigProvider locale={language === "zh" ? zh : en} button={{ autoInsertSpace: false }} theme={themeOf(isDark, branding.colour)}>
-      <Notices>
+      <Notices notification={NOTICES}>
         <TextContext value={{ language, setLanguage, t, choices }}>
           {children}
         </TextContext>

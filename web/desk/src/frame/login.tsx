@@ -4,12 +4,13 @@ import { lazy, useEffect, useState } from "react";
 import { Refused, type Api, type Person } from "../api";
 import { useText } from "../context";
 import { wrong } from "../desk";
-import { Providers } from "../sign-in/providers";
+import { Providers, useSignInOptions } from "../sign-in/providers";
 import { Brand } from "./brand";
 import { Guarded } from "./guarded";
 
 const People = lazy(() => import("../demo/people"));
 const ChangeFactor = lazy(() => import("../sign-in/change"));
+const Forgot = lazy(() => import("../sign-in/forgot"));
 
 /** A sign-in that takes longer is waiting for its turn. */
 const USUAL_MS = 5_000;
@@ -20,6 +21,8 @@ export function Login({ api, enter, choices }: { api: Api; enter: (person: Perso
   const [typed, setTyped] = useState({ user: "", password: "" });
   const [code, setCode] = useState<string>();
   const [needsFactor, setNeedsFactor] = useState(false);
+  const [hasForgotten, setForgotten] = useState(false);
+  const options = useSignInOptions(api);
   const [isBusy, setBusy] = useState(false);
   const [waits, setWaits] = useState(false);
   useEffect(() => {
@@ -45,6 +48,7 @@ export function Login({ api, enter, choices }: { api: Api; enter: (person: Perso
     }
   }
 
+  if (hasForgotten) return <main className="login"><Guarded><Forgot api={api} typed={typed.user} back={() => setForgotten(false)} /></Guarded></main>;
   if (needsFactor) {
     return (
       <main className="login">
@@ -61,7 +65,7 @@ export function Login({ api, enter, choices }: { api: Api; enter: (person: Perso
       <div className="sheet stack">
         <h1 className="row"><Brand /></h1>
         <Guarded><People api={api} logIn={(who) => void logIn(who)} /></Guarded>
-        <Providers api={api} />
+        <Providers options={options} />
         <form className="stack" onSubmit={(event) => (event.preventDefault(), void logIn(typed))}>
           <div>
             <label htmlFor="user">{t("user")}</label>
@@ -81,6 +85,7 @@ export function Login({ api, enter, choices }: { api: Api; enter: (person: Perso
           {waits && <Alert type="info" title={t("loginWaits")} showIcon />}
           {error && <Alert type="error" title={error} showIcon />}
           <Button type="primary" htmlType="submit" block loading={isBusy}>{t("login")}</Button>
+          {options?.mails_password_links && <Button type="link" block onClick={() => setForgotten(true)}>{t("forgotAsk")}</Button>}
         </form>
         <div className="row">{choices}</div>
       </div>

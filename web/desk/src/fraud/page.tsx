@@ -1,22 +1,21 @@
 // For administrators: today's outgoing calls against their limits, and the banned scanners.
 
-import { App, Button, Table, type TableProps } from "antd";
+import { Button, type TableProps } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { useShown, wrong } from "../desk";
-import { nameIn } from "../house";
+import { useText } from "../context";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { Head, Hint, Mark, Sheet, Vacant, When } from "../parts";
-import { refresh, useGet } from "../query";
-import type { Page } from "../records";
+import { useRead } from "../read";
 import type { Key } from "../text";
+import { WideTable } from "../wide-table";
+import { useWrite } from "../write";
 
-const LIMITS = "/api/v1/call-limits";
-const BANS = "/api/v1/bans";
+/** Calls and scanners change both lists without a write. */
 const POLL = { everyMs: 5_000 };
-const SCOPES = { agent: "fraudAgent", flow: "fraudFlow", trunk: "fraudTrunk" } as const;
+const SCOPES = { agent: "agent", flow: "flow", trunk: "trunk" } as const;
 const REASONS: Record<string, Key> = {
   "scanning-tool": "fraudTool",
   "unknown-users": "fraudUsers",
@@ -41,26 +40,29 @@ export default function FraudPage(): ReactElement {
 
 function Usage(): ReactElement {
   const { t, language } = useText();
-  const house = useShown(useDesk().directory.house);
-  const { answer, error } = useGet<Http.CallLimitsView>(LIMITS, POLL);
-  const change = useChange(LIMITS);
+  const nameOf = useNames();
+  const { answer, error } = useRead("GET /call-limits", {}, POLL);
+  const { run } = useWrite();
   const share = (...amounts: (number | null | undefined)[]): string =>
     amounts.flatMap((amount) => amount?.toLocaleString(language) ?? []).join(" / ");
   const account = ({ per, name, reached }: Http.CallUsageView): ReactElement => (
     <>
-      <Hint>{t(SCOPES[per])}</Hint> {per === "agent" ? nameIn(house, name) : name}{" "}
+      <Hint>{t(SCOPES[per])}</Hint> {nameOf(per === "agent" ? "person" : per, name)}{" "}
       {reached && <Mark tone="talks">{t("fraudReached")}</Mark>}
     </>
   );
   const raise = ({ per, name, raises, raised_by, reached }: Http.CallUsageView): ReactElement => (
     <>
-      <Button type={reached ? "primary" : "default"} onClick={() => change("POST", "raise", { per, name, raises })}>
+      <Button
+        type={reached ? "primary" : "default"}
+        onClick={() => run((call) => call("POST /call-limits/raise", { json: { per, name, raises } }))}
+      >
         {t("fraudRaise")}
       </Button>{" "}
-      {raised_by && <Hint>{t("fraudRaisedBy", { name: nameIn(house, raised_by) })}</Hint>}
+      {raised_by && <Hint>{t("fraudRaisedBy", { name: nameOf("person", raised_by) })}</Hint>}
     </>
   );
-  const names = answer?.unlimited_trunks.join(", ");
+  const names = answer?.unlimited_trunks.map((id) => nameOf("trunk", id)).join(", ");
   const time = answer && new Date(answer.resets_at).toLocaleTimeString(language, { timeStyle: "short" });
   return (
     <Sheet title={t("fraudUsage")} data-testid="call-usage">
@@ -77,7 +79,7 @@ function Usage(): ReactElement {
           { title: t("fraudMinutes"), render: (_, row) => share(row.minutes, row.minutes_max) },
           { title: t("fraudInProgress"), dataIndex: "in_progress" },
           { title: t("fraudRefused"), dataIndex: "refused" },
-          { title: t("fraudAction"), render: (_, row) => (row.calls_max ?? row.minutes_max) && raise(row) },
+          { title: t("action"), render: (_, row) => (row.calls_max ?? row.minutes_max) && raise(row) },
         ]}
       />
       {time && (
@@ -91,8 +93,10 @@ function Usage(): ReactElement {
 
 function Bans(): ReactElement {
   const { t } = useText();
-  const { answer, error } = useGet<Page<Http.BanView>>(BANS, POLL);
-  const change = useChange(BANS);
+  const { answer, error } = useRead("GET /bans", {}, POLL);
+  const { run } = useWrite();
+  const lift = ({ address }: Http.BanView): void =>
+    void run((call) => call("DELETE /bans/{address}", { path: { address } }));
   return (
     <Sheet title={t("fraudBans")} data-testid="bans">
       <Wrong error={error} />
@@ -102,15 +106,15 @@ function Bans(): ReactElement {
         rowKey="address"
         dataSource={answer?.items ?? []}
         columns={[
-          { title: t("fraudAddress"), render: (_, { address }) => (address.includes(":") ? `${address}/64` : address) },
-          { title: t("fraudReason"), render: (_, ban) => t(REASONS[ban.reason] ?? "fraudProbing") },
+          { title: t("address"), render: (_, { address }) => (address.includes(":") ? `${address}/64` : address) },
+          { title: t("reason"), render: (_, ban) => t(REASONS[ban.reason] ?? "fraudProbing") },
           {
             title: t("fraudUntil"),
             render: (_, ban) => (ban.enforced ? <When at={ban.until} /> : t("fraudNotEnforced")),
           },
           {
-            title: t("fraudAction"),
-            render: (_, ban) => <Button onClick={() => change("DELETE", ban.address)}>{t("fraudLift")}</Button>,
+            title: t("action"),
+            render: (_, ban) => <Button onClick={() => lift(ban)}>{t("fraudLift")}</Button>,
           },
         ]}
       />
@@ -118,23 +122,6 @@ function Bans(): ReactElement {
   );
 }
 
-function Rows<Row extends object>({ label, ...table }: TableProps<Row> & { label: string }): ReactElement | null {
-  if (!table.dataSource?.length) return null;
-  const pagination = { pageSize: 25, hideOnSinglePage: true, showSizeChanger: false };
-  return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: a table that scrolls must be reachable by keyboard.
-    <section className="wide" tabIndex={0} aria-label={label}>
-      <Table<Row> size="small" pagination={pagination} style={{ minWidth: 640 }} {...table} />
-    </section>
-  );
-}
-
-/** Sends a request to a path below `base`, and fetches `base` again. */
-function useChange(base: string): (method: string, path: string, json?: unknown) => Promise<void> {
-  const { api } = useDesk();
-  const { message } = App.useApp();
-  return async (method, path, json) => {
-    await api.ask(`${base}/${path}`, { method, json }).catch((error: unknown) => void message.error(wrong(error)));
-    await refresh(base);
-  };
+function Rows<Row extends object>(table: TableProps<Row> & { label: string }): ReactElement | null {
+  return table.dataSource?.length ? <WideTable<Row> minWidth={640} pageSize={25} {...table} /> : null;
 }

@@ -1,9 +1,10 @@
 // A chosen spreadsheet with the user's mapping. The node previews it again whenever a choice changes.
 
-import { useEffect, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
+import type { Gives, Input, Route, Takes } from "../routes";
 
 /** The node may wait ten minutes for another file, and check this one for ten more. */
 export const IMPORT_WITHIN_MS = 1_260_000;
@@ -17,7 +18,20 @@ export interface Previewed {
   file?: Http.ImportReport;
 }
 
-export interface Spreadsheet<R> {
+/** The routes that import a spreadsheet. */
+export type FileRoute = {
+  [R in Route]: Takes<R> extends { body: Blob; query?: infer Query }
+    ? "mapping" extends keyof Query
+      ? R
+      : never
+    : never;
+}[Route];
+
+/** What such a route takes besides the file and the user's mapping. */
+export type FileInput<R extends FileRoute> = Omit<Takes<R>, "body">;
+export type Preview<R extends FileRoute> = Exclude<Gives<R>, Http.JobView> & Previewed;
+
+export interface Spreadsheet<R, I = unknown> {
   file: File | undefined;
   choose: (file: File | undefined) => void;
   /** By sheet (`2`), by column (`2.C`), and `encoding`. */
@@ -30,8 +44,8 @@ export interface Spreadsheet<R> {
   hasOpenQuestions: boolean;
   /** Repeats the preview, after a change on the node. */
   again: () => void;
-  /** The route with all choices. */
-  path: string;
+  /** The route's input with the file and all choices. It is the same object until one of them changes. */
+  input: I | undefined;
   isChecking: boolean;
   /** The preview for the present choices, unless the file would be refused. */
   report: R | undefined;
@@ -43,44 +57,44 @@ export interface Spreadsheet<R> {
 }
 
 /** `ask` adds the questions that only the page can know. */
-export function useSpreadsheet<R extends Previewed>(
-  route: string,
+export function useSpreadsheet<R extends FileRoute>(
+  route: R,
+  given: FileInput<R>,
   limitMib: number,
-  ask?: (preview: R) => Http.ImportQuestion[],
-): Spreadsheet<R> {
+  ask?: (preview: Preview<R>) => Http.ImportQuestion[],
+): Spreadsheet<Preview<R>, Takes<R>> {
   const { api } = useDesk();
   const { t } = useText();
   const [file, setFile] = useState<File>();
   const [choices, setChoices] = useState<Record<string, string>>({});
-  const [answer, setAnswer] = useState<{ path: string; report?: R; error?: unknown }>();
+  const [answer, setAnswer] = useState<{ input: Input; report?: Preview<R>; error?: unknown }>();
   const [answers, setAnswers] = useState<Record<string, string>>({});
   const [round, setRound] = useState(0);
   const { encoding, ...places } = choices;
-  const mapping = Object.entries(places)
-    .map((pair) => pair.join(":"))
-    .join(",");
-  const query = new URLSearchParams({ mapping, ...(encoding && { encoding }) });
-  if (Object.keys(answers).length > 0) query.set("answers", JSON.stringify(answers));
-  const path = `${route}${route.includes("?") ? "&" : "?"}${query}`;
+  const pairs = Object.entries(places).map((pair) => pair.join(":"));
+  const answered = Object.keys(answers).length > 0 ? JSON.stringify(answers) : undefined;
+  const query = { ...(given as Input).query, mapping: pairs.join(","), encoding, answers: answered };
+  const text = JSON.stringify({ ...given, query });
+  const input = useMemo((): Input | undefined => file && { ...JSON.parse(text), body: file }, [text, file]);
   const isTooLarge = (file?.size ?? 0) > limitMib * 2 ** 20;
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new round repeats the same request.
   useEffect(() => {
-    if (!file || isTooLarge) return;
+    if (!input || isTooLarge) return;
     let isWanted = true;
     const timer = setTimeout(async () => {
-      const asked = api.ask<R>(`${path}&preview=true`, { method: "POST", body: file, within: IMPORT_WITHIN_MS });
-      const outcome = await asked.then(
-        (report) => ({ report }),
+      const trial = { ...input, query: { ...input.query, preview: true } } as unknown as Takes<R>;
+      const outcome = await api.call(route, trial, { timeoutMs: IMPORT_WITHIN_MS }).then(
+        (report) => ({ report: report as Preview<R> }),
         (error: unknown) => ({ error }),
       );
-      if (isWanted) setAnswer({ path, ...outcome });
+      if (isWanted) setAnswer({ input, ...outcome });
     }, PAUSE_MS);
     return () => {
       isWanted = false;
       clearTimeout(timer);
     };
-  }, [api, file, isTooLarge, path, round]);
+  }, [api, route, input, isTooLarge, round]);
 
   function choose(chosen: File | undefined): void {
     setFile(chosen);
@@ -88,7 +102,7 @@ export function useSpreadsheet<R extends Previewed>(
     setAnswers({});
     setAnswer(undefined);
   }
-  const current = answer?.path === path ? answer : undefined;
+  const current = answer?.input === input ? answer : undefined;
   const account = answer?.report?.file;
   const questions = [...(account?.questions ?? []), ...((answer?.report && ask?.(answer.report)) ?? [])];
   const hasOpenQuestions = questions.some(({ words }) => words.some(({ key }) => !answers[key]));
@@ -96,7 +110,7 @@ export function useSpreadsheet<R extends Previewed>(
     file,
     choose,
     choices,
-    path,
+    input: input as Takes<R> | undefined,
     account,
     change: (key, value) => setChoices({ ...choices, [key]: value }),
     questions,

@@ -1,24 +1,14 @@
-// What the pages of conversations ask the nodes and have them do, and what they call people and queues.
+// What the pages of conversations ask the nodes and have them do, and what they call customers.
 
 import { useEffect } from "react";
-import type { Change, Http } from "tandem-client";
+import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
-import { useDesk, useText } from "../context";
+import { useText } from "../context";
 import { linkToCaller } from "../customers/links";
-import { Shown, useShown } from "../desk";
-import { nameIn } from "../house";
-import { newId, useAsked } from "../orders/asking";
-import type { Page } from "../records";
-import { roleIn } from "../rights";
-
-export const CONVERSATIONS = "/api/v1/conversations";
-
-/** Agents are told only of their own: other lists are asked for again. */
-export const LOOK_EVERY_MS = 5_000;
-
-export const isNews = ({ subject }: Change) => subject === "conversation";
-export const isMoreThanTyping = (change: Change) => isNews(change) && change.what !== "typing";
+import { useNames } from "../names";
+import { useRead } from "../read";
+import type { Call, CallOptions } from "../routes";
 
 /** A link within the inbox keeps the list, its filters and the search. */
 export function inboxLink(what?: number | string): string {
@@ -35,37 +25,26 @@ export const customerLink = ({ who }: Http.Conversation) => (who.customer ? link
 /** What nodes store in place of deleted text. */
 export const ERASED = "[erased]";
 
-/** The names of all queues, as the last setup had them: an agent's floor has only their own. */
-const queueNames = new Shown<Record<string, string>>({});
+/** Conversations are written all the time, and hardly ever change the setup. */
+const SETUP_THROTTLE_MS = 5_000;
 
-export function useInboxSetup(): Http.InboxSetup | undefined {
-  const { answer } = useAsked<Http.InboxSetup>(`${CONVERSATIONS}/setup`, 0, { after: isNews, everyMs: 60_000 });
-  useEffect(() => answer && queueNames.set(answer.queues), [answer]);
-  return answer;
+export const useInboxSetup = () => useRead("GET /conversations/setup", {}, { throttleMs: SETUP_THROTTLE_MS }).answer;
+
+/** All queues, as options: an agent's floor has only their own. */
+export function useQueues(): { value: string; label: string }[] {
+  const name = useNames();
+  return Object.entries(useInboxSetup()?.queues ?? {}).map(([id, known]) => ({ value: id, label: name.of({ id, name: known }) }));
 }
 
-export function useList(list: Http.ConversationList, rest: Record<string, string> = {}) {
-  const isTold = roleIn(useDesk().person, "conversations") !== "agent" || list === "mine";
-  const path = `${CONVERSATIONS}?${new URLSearchParams({ list, ...rest })}`;
-  // Each search is written down, so none is repeated by itself.
-  return useAsked<Page<Http.Conversation>>(path, rest["q"] ? 0 : undefined, { after: isMoreThanTyping, ...(isTold || rest["q"] ? {} : { everyMs: LOOK_EVERY_MS }) });
-}
+/** Each search is written to the access log, so none is repeated by itself. */
+export const useList = (list: Http.ConversationList, rest: Record<string, string> = {}) => useRead("GET /conversations", { query: { list, ...rest } }, { isFrozen: Boolean(rest["q"]) });
 
-/** Does a verb. Under the same `command` it is done once. */
-export function useAct(): (number: number, act: Http.ConversationAct, command?: string) => Promise<Http.ConversationResult> {
-  const { api } = useDesk();
-  return (number, json, command = newId()) => api.ask(`${CONVERSATIONS}/${number}?command=${command}`, { method: "POST", json });
-}
+/** Does a verb. */
+export const act = (call: Call, conversation: number, json: Http.ConversationAct, options?: CallOptions) => call("POST /conversations/{conversation}", { path: { conversation }, json }, options);
 
-export function useNames() {
-  const { directory, floor, person } = useDesk();
+export function useTitles() {
   const { t } = useText();
-  const house = useShown(directory.house);
-  const queues = { ...useShown(queueNames), ...Object.fromEntries(Object.values(floor.get().queues).map(({ id, name }) => [id, name])) };
   return {
-    queues,
-    queue: (id: string) => queues[id] ?? id,
-    person: (id: string) => (id === person.agent ? person.name : nameIn(house, id)),
     text: (text: string) => (text === ERASED ? t("inboxErased") : text === "[no pages]" ? t("faxNoPages") : text),
     /** The address of a visitor, or at WeChat, is a code that says nothing to people. */
     customer: ({ who, kind, address, number }: Http.Conversation) => [who.name, address].includes(ERASED) ? t("inboxErasedTitle", { number }) : who.name || who.email || who.phone || (kind === "fax" && address === "anonymous" ? t("faxHidden") : ["mail", "sms", "fax"].includes(kind) ? address : t("inboxVisitor", { number })),

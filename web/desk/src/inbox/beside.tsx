@@ -14,15 +14,17 @@ import CustomerForm from "../customers/form";
 import { History } from "../customers/history";
 import { useFacts } from "../customers/typed";
 import { wrong } from "../desk";
+import { useForm } from "../form";
 import { Suggestions } from "../knowledge/suggest";
-import { useAsked, useDraft, useSetup, useWork } from "../orders/asking";
+import { useSetup } from "../orders/asking";
 import { conversationFiles } from "../orders/conversation-files";
 import { blank, NewOrder } from "../orders/form";
 import { Form, Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Hint, Mark, Sheet } from "../parts";
-import type { Page } from "../records";
-import { ERASED, useAct, useKeys, useNames } from "./asking";
+import { useRead } from "../read";
+import { useWrite } from "../write";
+import { act, ERASED, useKeys, useTitles } from "./asking";
 import { SuggestedCustomer } from "./suggested-customer";
 
 /** Of the customer's last messages, an order begins with so many. */
@@ -30,7 +32,6 @@ const QUOTED = 10;
 
 interface Props {
   detail: Http.ConversationDetail;
-  done: () => void;
   /** Where there is no room beside the conversation, this lies over it when it is asked for. */
   showsOrder: () => void;
   hide: () => void;
@@ -38,7 +39,7 @@ interface Props {
   children: ReactNode;
 }
 
-export function Beside({ detail, done, showsOrder, hide, quote, children }: Props) {
+export function Beside({ detail, showsOrder, hide, quote, children }: Props) {
   const hasKnowledge = useModule("knowledge");
   const { conversation: it, messages } = detail;
   const { api } = useDesk();
@@ -46,13 +47,11 @@ export function Beside({ detail, done, showsOrder, hide, quote, children }: Prop
   const { t } = useText();
   const factsOf = useFacts();
   const { say } = useWords();
-  const names = useNames();
-  const act = useAct();
+  const titles = useTitles();
   const setup = useSetup();
   const { who } = it;
-  const customer = useAsked<CustomerView>(who.customer ? `/api/v1/customers/${encodeURIComponent(who.customer)}` : undefined, 0).answer;
-  const [order, setOrder] = useDraft<Http.NewOrder>(`order.${it.number}`);
-  const [opened, setOpened] = useState<number>();
+  const customer = useRead("GET /customers/{id}", who.customer ? { path: { id: who.customer } } : undefined).answer;
+  const { value: order, set: setOrder } = useForm<Http.NewOrder | undefined>({ name: `conversation.${it.number}.order`, saved: undefined });
   const [identifies, setIdentifies] = useState(false);
   const learnt = Object.fromEntries(Object.entries(it.data).filter(([key, value]) => value && !OF_EVERY_FLOW.includes(key)));
   const theirs = messages.filter(({ by, text }) => by === "customer" && text);
@@ -70,11 +69,10 @@ export function Beside({ detail, done, showsOrder, hide, quote, children }: Prop
   function endOrder(number?: number) {
     setOrder(undefined);
     if (!number) return;
-    setOpened(number);
     // Its number here would tell colleagues in the unit who reported a confidential order.
     if (setup?.types.find(({ id }) => id === order?.type)?.confidential) return;
     // The order stands without this word for colleagues, too.
-    act(it.number, { verb: "whisper", text: t("orderOpened", { number }) }).then(done, () => undefined);
+    act(api.call, it.number, { verb: "whisper", text: t("orderOpened", { number }) }).catch(() => undefined);
   }
   useKeys({ KeyO: beginOrder });
   // An order that was begun before the customer was known gets them when they are.
@@ -96,18 +94,18 @@ export function Beside({ detail, done, showsOrder, hide, quote, children }: Prop
       {order && setup && <Sheet title={t("orderNew")}><NewOrder setup={setup} order={order} change={setOrder} close={endOrder} /></Sheet>}
       {children}
       <Sheet
-        title={names.customer(it)} data-testid="customer"
+        title={titles.customer(it)} data-testid="customer"
         extra={<>{customer?.class && <Mark tone="held">{customer.class}</Mark>}{!identifies && it.address !== ERASED && <Button size="small" onClick={() => setIdentifies(true)}>{t("inboxIdentify")}</Button>}</>}
       >
-        {identifies && <Identify it={it} close={() => (setIdentifies(false), done())} />}
-        {!identifies && <SuggestedCustomer key={JSON.stringify(who)} conversation={it} confirmed={done} />}
+        {identifies && <Identify it={it} close={() => setIdentifies(false)} />}
+        {!identifies && <SuggestedCustomer conversation={it} />}
         <HandOver data={it.data} />
         <dl className="desk-facts">{facts.map(([label, value], place) => value && <div key={place} style={{ display: "contents" }}><dt>{label}</dt><dd>{value}</dd></div>)}</dl>
         {customer?.note && <p className="note-of">{customer.note}</p>}
         {!order && Boolean(setup?.may_open.length) && <p><Button onClick={beginOrder}>{t("orderNewKeys")}</Button></p>}
       </Sheet>
       {hasKnowledge && !it.merged_into && <Sheet title={t("knowledge")}><Suggestions question={(!it.first_answered && it.question) || (theirs.at(-1)?.text ?? it.subject)} onSend={(text, article) => (hide(), quote(text, article))} /></Sheet>}
-      <Sheet><History key={JSON.stringify([who, opened, it.state === "closed"])} of={{ conversation: String(it.number) }} /></Sheet>
+      <Sheet><History of={{ conversation: String(it.number) }} /></Sheet>
     </>
   );
 }
@@ -115,13 +113,13 @@ export function Beside({ detail, done, showsOrder, hide, quote, children }: Prop
 /** One of the customers, a new one, or only what they have said of themselves. */
 function Identify({ it, close }: { it: Http.Conversation; close: () => void }) {
   const { t } = useText();
-  const act = useAct();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [sought, setSought] = useState("");
   const [who, setWho] = useState(it.who);
   const [adds, setAdds] = useState(false);
-  const found = useAsked<Page<CustomerView>>(sought ? `/api/v1/customers?limit=8&q=${encodeURIComponent(sought)}` : undefined, 0);
-  const is = (who: Http.Writer) => does(() => act(it.number, { verb: "identify", who }).then(close));
+  // Each search is written to the access log.
+  const found = useRead("GET /customers", sought ? { query: { limit: 8, q: sought } } : undefined, { isFrozen: true });
+  const is = (who: Http.Writer) => run((call) => act(call, it.number, { verb: "identify", who }).then(close));
 
   function isCustomer({ id, name, contacts }: CustomerView) {
     const at = (wanted: string) => contacts.find(({ channel }) => channel === wanted)?.address;

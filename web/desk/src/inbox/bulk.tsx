@@ -7,10 +7,10 @@ import type { Http } from "tandem-client";
 import { useColleagues } from "../colleagues";
 import { useText } from "../context";
 import { wrong } from "../desk";
-import { useWork } from "../orders/asking";
-import { refresh } from "../query";
+import type { Call } from "../routes";
 import type { Key } from "../text";
-import { CONVERSATIONS, inboxLink, useAct, useNames } from "./asking";
+import { useWrite } from "../write";
+import { act, inboxLink, useQueues } from "./asking";
 import { options } from "./labels";
 
 /** By number: the time of its last message when it was selected. */
@@ -32,13 +32,14 @@ interface Props {
   selection: Selection;
   select: (selection: Selection) => void;
   setup: Http.InboxSetup;
+  /** A search is not read again by itself. */
+  done: () => void;
 }
 
-export function Bulk({ items, selection, select, setup }: Props): ReactElement {
+export function Bulk({ items, selection, select, setup, done }: Props): ReactElement {
   const { t } = useText();
-  const names = useNames();
-  const act = useAct();
-  const { isBusy, does } = useWork();
+  const queues = useQueues();
+  const { isBusy, run } = useWrite();
   const [action, setAction] = useState<Action>();
   const [value, setValue] = useState("");
   const [outcome, setOutcome] = useState<{ done: number; failures: [number, string][] }>();
@@ -46,13 +47,13 @@ export function Bulk({ items, selection, select, setup }: Props): ReactElement {
   const colleagues = useColleagues({ chosen: action === "hand" ? [value] : [] });
   const choices = {
     hand: { label: t("inboxColleague"), options: colleagues.options },
-    move: { label: t("queue"), options: Object.entries(names.queues).map(([value, label]) => ({ value, label })) },
+    move: { label: t("queue"), options: queues },
     close: setup.results?.length ? { label: t("inboxResult"), options: options(setup.results) } : undefined,
   };
   const choice = action === "hand" || action === "move" || action === "close" ? choices[action] : undefined;
   const lacksValue = !value.trim() && (action === "hand" || action === "move" || action === "label");
 
-  async function apply(verb: Action): Promise<void> {
+  async function apply(call: Call, verb: Action): Promise<void> {
     const fields: Partial<Record<Action, object>> = {
       hand: { agent: value },
       move: { queue: value },
@@ -62,11 +63,11 @@ export function Bulk({ items, selection, select, setup }: Props): ReactElement {
     const failures: [number, string][] = [];
     for (const { number, last_at } of chosen) {
       if (verb === "close" && last_at !== selection[number]) failures.push([number, t("inboxWroteAgain")]);
-      else await act(number, { verb, ...fields[verb] }).catch((error) => failures.push([number, wrong(error)]));
+      else await act(call, number, { verb, ...fields[verb] }).catch((error) => failures.push([number, wrong(error)]));
     }
     setOutcome({ done: chosen.length - failures.length, failures });
     select(selectionOf(chosen.filter(({ number }) => failures.some(([failed]) => failed === number))));
-    await refresh(CONVERSATIONS);
+    done();
   }
   return (
     <div className="inbox-bulk" data-testid="bulk">
@@ -79,8 +80,8 @@ export function Bulk({ items, selection, select, setup }: Props): ReactElement {
       </Checkbox>
       <Select<Action>
         size="small"
-        aria-label={t("inboxAction")}
-        placeholder={t("inboxAction")}
+        aria-label={t("action")}
+        placeholder={t("action")}
         value={action ?? null}
         options={Object.entries(ACTIONS).map(([value, key]) => ({ value, label: t(key) }))}
         onChange={(next) => {
@@ -114,7 +115,7 @@ export function Bulk({ items, selection, select, setup }: Props): ReactElement {
         type="primary"
         loading={isBusy}
         disabled={!action || lacksValue || chosen.length === 0}
-        onClick={() => action && does(() => apply(action))}
+        onClick={() => action && run((call) => apply(call, action))}
       >
         {t("inboxApplyTo", { count: chosen.length })}
       </Button>

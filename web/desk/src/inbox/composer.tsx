@@ -1,20 +1,21 @@
 // An answer or a whisper while it is written: kept over a reload, and sent once.
 //
 // An answer names the last message that was there when it was begun. So whoever answers second is stopped once, and
-// sees the first. It keeps its command until the node has said yes or no: sending it again is no second message.
+// sees the first.
 
 import { Button, Checkbox, Segmented, Select } from "antd";
-import { useImperativeHandle, useRef, useState, type MouseEvent, type Ref } from "react";
+import { useEffect, useImperativeHandle, useRef, useState, type MouseEvent, type Ref } from "react";
 import type { Http } from "tandem-client";
 
 import { useColleagues } from "../colleagues";
 import { useDesk, useNow, useText } from "../context";
-import { useKept } from "../kept";
-import { codeOf, newId, useDraft, useWork } from "../orders/asking";
+import { useForm } from "../form";
+import { useNames } from "../names";
 import { Form, Pick, useUpload, Wrong } from "../orders/parts";
 import { Mark } from "../parts";
+import { isTemporary } from "../refused";
 import { isMail, parseAddresses, replyAll } from "./addresses";
-import { isUnseen, useAct, useKeys, useNames } from "./asking";
+import { act, isUnseen, useKeys } from "./asking";
 import { Box, Parts } from "./box";
 import { Copies } from "./copies";
 import { FormattingSwitch, Preview } from "./formatting";
@@ -28,7 +29,6 @@ interface Draft {
   text: string;
   files: Http.Attachment[];
   seen?: number | undefined;
-  command?: string | undefined;
   article?: number | undefined;
   /** Whom a whisper calls. */
   agent?: string | undefined;
@@ -37,13 +37,7 @@ interface Draft {
   bcc?: string | undefined;
 }
 
-/** Each has its own words, so that none that were meant for colleagues reach the customer. */
-interface Drafts {
-  verb: "say" | "whisper";
-  say: Draft;
-  whisper: Draft;
-}
-
+type Verb = "say" | "whisper";
 type Changes = Partial<Draft>;
 
 const EMPTY: Draft = { text: "", files: [] };
@@ -65,47 +59,40 @@ interface Props {
   setup: Http.InboxSetup;
   mayAct: boolean;
   bySms: ((text: string) => void) | undefined;
-  done: () => void;
 }
 
-export function Composer({ ref, it, messages: written, seen, setup, mayAct, bySms, done }: Props) {
-  const { person } = useDesk();
+export function Composer({ ref, it, messages: written, seen, setup, mayAct, bySms }: Props) {
+  const { api, person } = useDesk();
   const { t, language } = useText();
-  const names = useNames();
-  const act = useAct();
+  const name = useNames();
   const upload = useUpload();
   const now = useNow();
-  const { isBusy, error, does } = useWork();
-  const [kept, keep] = useDraft<Drafts>(`answer.${it.number}`);
-  const [formats, setFormats] = useKept(`${person.agent}.mail-formatting`);
-  const [omitsQuote, setOmitsQuote] = useKept(`${person.agent}.mail-omits-quote`);
+  // Each has its own words, so that none that were meant for colleagues reach the customer.
+  const forms = { say: useForm({ name: `conversation.${it.number}.say`, saved: EMPTY }), whisper: useForm({ name: `conversation.${it.number}.whisper`, saved: EMPTY }) };
+  const { value: verb, set: setVerb } = useForm({ name: `conversation.${it.number}.box`, saved: useState<Verb>(mayAct ? "say" : "whisper")[0] });
+  const { value: formats, set: setFormats } = useForm({ name: "mail-formatting", saved: false });
+  const { value: quotes, set: setQuotes } = useForm({ name: "mail-quote", saved: true });
   const [uploads, setUploads] = useState(0);
   const [fileError, setFileError] = useState<unknown>();
-  // Answers of the node come while people go on typing.
-  const drafts = useRef<Drafts>(kept ?? { verb: mayAct ? "say" : "whisper", say: EMPTY, whisper: EMPTY });
+  const lastSend = useRef<{ draft: Draft; seen: number; json: Http.ConversationAct }>(undefined);
   const typedAt = useRef(0);
   const [focused, focus] = useState(0);
-  const { verb } = drafts.current;
-  const draft = drafts.current[verb];
+  const form = forms[verb];
+  const { value: draft, isBusy } = form;
 
-  function put(changes: Partial<Drafts>) {
-    const all = (drafts.current = { ...drafts.current, ...changes });
-    keep(all.verb === "say" && [all.say, all.whisper].every((one) => !one.text && isEmpty(one) && one.cc === undefined && !one.bcc) ? undefined : all);
-  }
-  function edit(verb: Drafts["verb"], change: (draft: Draft) => Changes) {
-    const before = drafts.current[verb];
-    const after = { ...before, seen: before.seen ?? seen, command: undefined, ...change(before) };
-    put({ [verb]: isEmpty(after) ? { ...EMPTY, text: after.text, agent: after.agent, cc: after.cc, bcc: after.bcc } : after });
-  }
-  function choose(verb: Drafts["verb"]) {
-    put({ verb });
+  const edit = (verb: Verb, change: (draft: Draft) => Changes) => forms[verb].set((before) => {
+    const after = { ...before, seen: before.seen ?? seen, ...change(before) };
+    return isEmpty(after) ? { ...EMPTY, text: after.text, agent: after.agent, cc: after.cc, bcc: after.bcc } : after;
+  });
+  function choose(verb: Verb) {
+    setVerb(verb);
     focus(focused + 1);
   }
   function typed(text: string) {
     edit(verb, () => ({ text }));
     if (verb !== "say" || !mayAct || !text || Date.now() < typedAt.current + TYPING_EVERY_MS) return;
     typedAt.current = Date.now();
-    act(it.number, { verb: "type" }).catch(() => undefined);
+    act(api.call, it.number, { verb: "type" }, { isQuiet: true }).catch(() => undefined);
   }
   function attach(file: File) {
     setFileError(undefined);
@@ -124,7 +111,7 @@ export function Composer({ ref, it, messages: written, seen, setup, mayAct, bySm
   const showsOptions = byMail && !isEmpty(draft);
   const everybody = replyAll(it, written);
   const { cc = everybody.join(", "), bcc = "" } = draft;
-  const mail = byMail && { cc: parseAddresses(cc), bcc: parseAddresses(bcc), markdown: Boolean(formats), quote: !omitsQuote };
+  const mail = byMail && { cc: parseAddresses(cc), bcc: parseAddresses(bcc), markdown: formats, quote: quotes };
   const mailbox = it.who.email && setup.channels.some(({ kind }) => kind === "mail");
   const signed = draft.text.trim() + (setup.channels.find(({ id }) => id === it.channel)?.signature ?? "");
   const messages = Math.max(1, (draft.text.trim() ? 1 : 0) + draft.files.length);
@@ -132,28 +119,37 @@ export function Composer({ ref, it, messages: written, seen, setup, mayAct, bySm
   const isStopped = isEmpty(draft) || uploads > 0 || (says && !mayAct) || (isSms && partsOf(signed).parts > PARTS_MAX);
   const maySend = (closes: boolean) => !isStopped && (budget === "yes" || (closes && budget === "to-close"));
 
-  const send = (closes: boolean) => maySend(closes) && does(async () => {
+  // People go on typing while the node answers.
+  const clear = (verb: Verb, { text, files }: Draft) => edit(verb, (later) => ({
+    text: later.text.startsWith(text) ? later.text.slice(text.length) : later.text, files: later.files.filter(({ hash }) => files.every((sent) => sent.hash !== hash)),
+    article: undefined, agent: undefined, cc: undefined, bcc: undefined,
+  }));
+  const send = (closes: boolean) => maySend(closes) && form.submit(async (_, call) => {
     const place = says && unfilled(draft.text, setup.templates);
     if (place) throw new Error(t("inboxUnfilled", { place }));
-    const { text, files, article, agent, command = newId() } = draft;
-    edit(verb, () => ({ command }));
+    const { text, files, article, agent } = draft;
+    const json = { verb, text: text.trim(), files, ...(says ? { seen: draft.seen ?? seen, closes, article, ...mail } : { agent }) };
+    lastSend.current = { draft, seen, json };
     try {
-      await act(it.number, { verb, text: text.trim(), files, ...(says ? { seen: draft.seen ?? seen, closes, article, ...mail } : { agent }) }, command);
+      await act(call, it.number, json);
     } catch (error) {
-      if (["unavailable", "unknown"].includes(codeOf(error) ?? "")) throw error;
       // What a service does not take is a conflict, too, and is told in the node's words.
-      const isSecond = isUnseen(error);
-      edit(verb, () => (isSecond ? { seen: undefined } : {}));
-      done();
-      throw isSecond ? new Error(t("inboxConflict")) : error;
+      if (!isUnseen(error)) throw error;
+      edit(verb, () => ({ seen: undefined }));
+      throw new Error(t("inboxConflict"));
     }
-    edit(verb, (later) => ({
-      text: later.text.startsWith(text) ? later.text.slice(text.length) : later.text, files: later.files.filter(({ hash }) => files.every((sent) => sent.hash !== hash)),
-      article: undefined, agent: undefined, cc: undefined, bcc: undefined,
-    }));
+    clear(verb, draft);
     typedAt.current = 0;
-    done();
   });
+  useEffect(() => {
+    const last = lastSend.current;
+    if (last?.json.verb !== verb || !isTemporary(form.failure)) return;
+    if (!written.some(({ number, by, agent, text }) => number > last.seen && by !== "event" && agent === person.agent && text === last.json.text)) return;
+    // Its answer was lost, but here it is. Repeating the request only settles its key, so that the next message is a new one.
+    act(api.call, it.number, last.json).catch(() => undefined);
+    form.clearError();
+    clear(verb, last.draft);
+  }, [seen, form.failure]);
 
   const until = it.budget && new Date(it.budget.until);
   const time = until?.toLocaleString(language === "zh" ? "zh-CN" : "en-GB", { hour: "2-digit", minute: "2-digit", ...(until.toDateString() === new Date(now).toDateString() ? {} : { weekday: "short" }) });
@@ -166,18 +162,18 @@ export function Composer({ ref, it, messages: written, seen, setup, mayAct, bySm
       onDrop={(event) => event.dataTransfer.files.length > 0 && (event.preventDefault(), isSms || [...event.dataTransfer.files].forEach(attach))}
     >
       <div className="row inbox-addresses">
-        {says && <Recipient conversation={it} mayChange={mayAct} changed={done} />}
+        {says && <Recipient conversation={it} mayChange={mayAct} />}
         {byMail && <Copies cc={cc} bcc={bcc} everybody={everybody} change={(changes) => edit(verb, () => changes)} />}
       </div>
       {says && it.visitor_left && <p className="small" data-testid="left">{mailbox ? t("inboxLeftByMail", { address: it.who.email! }) : t("inboxLeftUnreachable")}</p>}
       <Form send={() => send(false)}>
         <div className="row">
-          {showsOptions && <FormattingSwitch isOn={Boolean(formats)} change={(isOn) => setFormats(isOn ? "yes" : "")} />}
-          {showsOptions && <Checkbox checked={!omitsQuote} onChange={(event) => setOmitsQuote(event.target.checked ? "" : "yes")}>{t("mailQuote")}</Checkbox>}
+          {showsOptions && <FormattingSwitch isOn={formats} change={setFormats} />}
+          {showsOptions && <Checkbox checked={quotes} onChange={(event) => setQuotes(event.target.checked)}>{t("mailQuote")}</Checkbox>}
           {!says && (
             <Mention agent={draft.agent} choose={(agent) => edit(verb, () => ({ agent }))} />
           )}
-          {says && !mayAct && <span className="soft small">{t("inboxHeld", { who: names.person(it.agent!) })}</span>}
+          {says && !mayAct && <span className="soft small">{t("inboxHeld", { who: name("person", it.agent) })}</span>}
           {says && it.budget && (
             <span className="row small" role="status" data-testid="budget">
               {budget !== "none" && <Mark tone={budget === "yes" ? "free" : "held"}>{t("inboxBudget", { left: it.budget.left, time: time! })}</Mark>}
@@ -191,9 +187,9 @@ export function Composer({ ref, it, messages: written, seen, setup, mayAct, bySm
           key={focused} takesFocus={focused > 0 || matchMedia("(pointer: fine)").matches} text={draft.text} change={typed} templates={setup.templates} values={{ ...it.data, name: it.who.name, agent: person.name, conversation: String(it.number) }}
           minRows={isMail(it) ? 1 : 2} enterSends={!says || it.kind === "chat" || it.kind === "hook"} hint={says ? undefined : t("inboxWhisperHint")}
         />
-        <Wrong error={error ?? fileError} />
+        <Wrong error={form.error ?? fileError} />
         <div className="row">
-          <Segmented size="small" aria-label={t("inboxText")} title="Alt+W" value={verb} onChange={(verb) => put({ verb })} options={[{ value: "say", label: t("inboxReply") }, { value: "whisper", label: t("inboxWhisper") }] as const satisfies unknown[]} />
+          <Segmented size="small" aria-label={t("inboxText")} title="Alt+W" value={verb} onChange={setVerb} options={[{ value: "say", label: t("inboxReply") }, { value: "whisper", label: t("inboxWhisper") }] as const satisfies unknown[]} />
           {!isSms && <Pick takesMany label={t("orderAttach")} isBusy={uploads > 0} take={attach} />}
           {draft.files.map(({ hash, name }) => (
             <Button key={hash} size="small" type="text" aria-label={`${t("remove")} ${name}`} onClick={() => edit(verb, ({ files }) => ({ files: files.filter((file) => file.hash !== hash) }))}>{name} ✕</Button>

@@ -7,15 +7,16 @@ import { useEffect, useRef, useState, useSyncExternalStore } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk } from "../context";
-import { useAsked } from "../orders/asking";
+import { draftsOf } from "../drafts";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Sheet } from "../parts";
+import { useRead } from "../read";
 import { roleIn } from "../rights";
-import { CONVERSATIONS, ERASED, customerLink, inboxLink, isNews, LOOK_EVERY_MS, show, useAct, useNames } from "./asking";
+import { act, ERASED, customerLink, inboxLink, show, useTitles } from "./asking";
 import { Beside } from "./beside";
 import { Composer, type Composing } from "./composer";
-import { dropDrafts } from "./erased-drafts";
 import type { Begun } from "./first";
 import { Flags } from "./flags";
 import { Labels } from "./labels";
@@ -34,14 +35,13 @@ function listenToSight(told: () => void): () => void {
 }
 
 export function Conversation({ number, setup, begin }: { number: number; setup: Http.InboxSetup; begin: (begun: Begun) => void }) {
-  const { person } = useDesk();
+  const { api, person } = useDesk();
   const { t, say, time } = useWords();
-  const names = useNames();
-  const act = useAct();
-  const [isTold, setTold] = useState(true);
+  const name = useNames();
+  const titles = useTitles();
   const [showsCustomer, setShowsCustomer] = useState(false);
   const composing = useRef<Composing>(null);
-  const { answer: detail, error, again } = useAsked<Http.ConversationDetail>(`${CONVERSATIONS}/${number}`, number, { after: isNews, calmMs: CALM_MS, ...(isTold ? {} : { everyMs: LOOK_EVERY_MS }) });
+  const { answer: detail, error } = useRead("GET /conversations/{conversation}", { path: { conversation: number } }, { throttleMs: CALM_MS });
   const isInSight = useSyncExternalStore(listenToSight, () => !document.hidden);
   const it = detail?.conversation;
   const isOwn = it?.agent === person.agent;
@@ -49,14 +49,13 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
 
   useEffect(() => {
     if (!it) return;
-    setTold(roleIn(person, "conversations") !== "agent" || isOwn || it.colleagues.includes(person.agent));
     // A failure shows in the next answer, which tries again.
-    if (isInSight && ((isOwn && (it.state === "given" || it.unread > 0)) || it.mentioned?.includes(person.agent))) act(number, { verb: "read", seen }).catch(() => undefined);
+    if (isInSight && ((isOwn && (it.state === "given" || it.unread > 0)) || it.mentioned?.includes(person.agent))) act(api.call, number, { verb: "read", seen }, { isQuiet: true }).catch(() => undefined);
   }, [it?.version, isInSight]);
 
   // The news of the erasure may have been missed.
   useEffect(() => {
-    if (it?.address === ERASED) dropDrafts(person.agent, it.number);
+    if (it?.address === ERASED) draftsOf(person.agent).drop(`conversation.${it.number}`);
   }, [it?.address, it?.number]);
 
   const back = <Button className="inbox-back" type="text" aria-label={t("inboxBack")} onClick={() => show()}>←</Button>;
@@ -68,10 +67,10 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
   const bySms = sms && it.kind !== "sms" ? (text: string) => begin({ channel: sms.id, to: it.who.phone ?? "", text, who: it.unconfirmed?.length ? {} : it.who }) : undefined;
   const link = customerLink(it);
   const kind = say(KINDS[it.kind]);
-  const places = [setup.channels.find(({ id }) => id === it.channel)?.name, it.queue && names.queue(it.queue)];
+  const places = [setup.channels.find(({ id }) => id === it.channel)?.name, it.queue && name("queue", it.queue)];
   const facts = [
     `${kind} ${number}`, ...new Set(places.filter((name) => name !== kind)),
-    it.state !== "waiting" && it.agent && names.person(it.agent), ...it.colleagues.filter((one) => one !== it.agent).map((one) => `+ ${names.person(one)}`),
+    it.state !== "waiting" && it.agent && name("person", it.agent), ...it.colleagues.filter((one) => one !== it.agent).map((one) => `+ ${name("person", one)}`),
     detail.position && t("inboxPosition", { position: detail.position }), it.wakes && t("inboxUntil", { time: time(it.wakes) }),
   ];
   return (
@@ -80,11 +79,11 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
         <header>
           {back}
           <div className="inbox-title">
-            <h2>{link ? <a href={link} title={t("inboxOpenCustomer")}>{names.customer(it)}</a> : names.customer(it)}</h2>
+            <h2>{link ? <a href={link} title={t("inboxOpenCustomer")}>{titles.customer(it)}</a> : titles.customer(it)}</h2>
           </div>
           <Button className="inbox-who" aria-expanded={showsCustomer} onClick={() => setShowsCustomer(!showsCustomer)}>{t("inboxDetails")}</Button>
-          <Verbs detail={detail} seen={seen} mayAct={mayAct} done={again} />
-          {it.subject && <h3 className="inbox-subject">{names.text(it.subject)}</h3>}
+          <Verbs detail={detail} seen={seen} mayAct={mayAct} />
+          {it.subject && <h3 className="inbox-subject">{titles.text(it.subject)}</h3>}
           <div className="row inbox-facts">
             <span className="soft small"><State of={it} /> · {facts.filter(Boolean).join(" · ")}</span>
             <Flags of={it} />
@@ -92,13 +91,13 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
         </header>
         <Wrong error={error} />
         {it.merged_into && <a className="notice" href={inboxLink(it.merged_into)}>{t("inboxGoesOn", { number: it.merged_into })}</a>}
-        <Messages detail={detail} mayAct={mayAct} bySms={bySms} done={again} />
+        <Messages detail={detail} mayAct={mayAct} bySms={bySms} />
         {it.address === ERASED && <p className="notice">{t("inboxErasedIsFinal")}</p>}
-        {!it.merged_into && it.address !== ERASED && <Composer ref={composing} it={it} messages={detail.messages} seen={seen} setup={setup} mayAct={mayAct} bySms={bySms} done={again} />}
+        {!it.merged_into && it.address !== ERASED && <Composer ref={composing} it={it} messages={detail.messages} seen={seen} setup={setup} mayAct={mayAct} bySms={bySms} />}
       </section>
       <aside className="inbox-side stack" data-shown={showsCustomer} aria-label={t("customer")}>
-        <Beside detail={detail} done={again} showsOrder={() => setShowsCustomer(true)} hide={() => setShowsCustomer(false)} quote={(text, article) => composing.current?.quote(text, article)}>
-          {!it.merged_into && it.address !== ERASED && <Sheet><Labels conversation={it} setup={setup} done={again} reveal={() => setShowsCustomer(true)} /></Sheet>}
+        <Beside detail={detail} showsOrder={() => setShowsCustomer(true)} hide={() => setShowsCustomer(false)} quote={(text, article) => composing.current?.quote(text, article)}>
+          {!it.merged_into && it.address !== ERASED && <Sheet><Labels conversation={it} setup={setup} reveal={() => setShowsCustomer(true)} /></Sheet>}
         </Beside>
       </aside>
     </>

@@ -4,17 +4,17 @@ import { useMemo } from "react";
 import type { Http } from "tandem-client";
 
 import { ExportButton } from "../export-button";
-import { useAsked } from "../orders/asking";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Sheet, Vacant } from "../parts";
+import { useRead } from "../read";
 import { Drill, type Source } from "../reports/drill";
 import { earlier, type Period } from "../reports/figures";
 import type { Span } from "../reports/page";
 import { written } from "../reports/table";
 import { workbook } from "../reports/workbook";
 import type { Key } from "../text";
-import { useInboxSetup } from "./asking";
 import { Topics } from "./topics";
 import { COUNTS } from "./words";
 
@@ -29,7 +29,7 @@ const MEANINGS: Record<Count, [Key, Source?]> = {
   in_time: ["rbTargetMetHelp", ["target-met"]], late: ["rbTargetMissedHelp", ["target-missed"]], rated: ["rbRatedHelp", ["rated"]], satisfied: ["rbSatisfiedHelp", ["satisfied"]],
 };
 
-const useFigures = (of: Period | undefined) => useAsked<Http.ChannelFigures[]>(of && `/api/v1/reports/conversations?from=${of.from}&to=${of.to}`, 0);
+const useFigures = (of: Period | undefined) => useRead("GET /reports/conversations", of && { query: { from: of.from, to: of.to } });
 
 /** Of several channels: the sum, or the mean over all that were answered. */
 function figure(of: Http.ChannelFigures[], count: Count): number | undefined {
@@ -41,12 +41,12 @@ function figure(of: Http.ChannelFigures[], count: Count): number | undefined {
 }
 
 export function ChannelFigures({ span: { period, compare } }: { span: Span }) {
-  const { t, say, among } = useWords();
-  const setup = useInboxSetup();
+  const { t, say } = useWords();
+  const nameOf = useNames();
   const { answer: now, error } = useFigures(period);
   const { answer: before, error: errorBefore } = useFigures(useMemo(() => compare && earlier(period, compare), [period, compare]));
   const rows = [
-    ...(now ?? []).map((one) => ({ name: among(setup?.channels, one.channel), link: `#/inbox?${new URLSearchParams({ list: one.open > 0 ? "open" : "closed", channel: one.channel })}`, now: [one], before: before?.filter(({ channel }) => channel === one.channel) })),
+    ...(now ?? []).map((one) => ({ name: nameOf("channel", one.channel), link: `#/inbox?${new URLSearchParams({ list: one.open > 0 ? "open" : "closed", channel: one.channel })}`, now: [one], before: before?.filter(({ channel }) => channel === one.channel) })),
     { name: t("whole"), link: undefined, now: now ?? [], before },
   ];
   async function excel() {

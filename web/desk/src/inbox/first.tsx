@@ -4,18 +4,18 @@ import { Button, Input, Radio } from "antd";
 import type { CustomerView, Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
-import { codeOf, newId, useDraft, useWork } from "../orders/asking";
-import { Attach, Form, Wrong } from "../orders/parts";
+import { FormNotice, useForm } from "../form";
+import { useNames } from "../names";
+import { Attach, Form } from "../orders/parts";
 import { Sheet } from "../parts";
 import { parseAddresses } from "./addresses";
-import { CONVERSATIONS, show } from "./asking";
+import { show } from "./asking";
 import { Box, Parts } from "./box";
 import { Copies, type TypedCopies } from "./copies";
 import { FormattingSwitch, Preview } from "./formatting";
 import { PARTS_MAX, partsOf, unfilled } from "./writing";
 
-/** It keeps its command until the node has said yes or no. */
-export type Begun = Http.NewConversation & { command?: string | undefined; copies?: TypedCopies };
+export type Begun = Http.NewConversation & { copies?: TypedCopies };
 
 interface Props {
   setup: Http.InboxSetup;
@@ -29,39 +29,31 @@ interface Props {
 }
 
 export function First({ setup, channels, from, offered, customer }: Props) {
-  const { api, person } = useDesk();
+  const { person } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
-  const [draft, change] = useDraft<Begun>(`message.${customer ? `customer-${customer.id}` : from}`);
+  const name = useNames();
   const contact = (wanted: string) => customer?.contacts.find(({ channel }) => channel === wanted)?.address;
   const addressIn = (id: string) => contact(channels.find((one) => one.id === id)?.kind === "mail" ? "email" : "phone") ?? "";
   const first = channels.find(({ id }) => addressIn(id))?.id ?? "";
   const known = customer && { who: { customer: customer.id, name: customer.name, phone: contact("phone") ?? null, email: contact("email") ?? null } };
-  const begun: Begun = draft ?? offered ?? { channel: first, to: first && addressIn(first), text: "", ...known };
+  const form = useForm<Begun | undefined>({ name: customer ? `message.${customer.id}` : `conversation.${from}.message`, saved: undefined });
+  const begun: Begun = form.value ?? offered ?? { channel: first, to: first && addressIn(first), text: "", ...known };
   const channel = channels.find(({ id }) => id === begun.channel) ?? channels[0]!;
   const isMail = channel.kind === "mail";
   const { text, files = [], subject = "", who = {}, markdown = false, copies = { cc: "", bcc: "" } } = begun;
-  const edit = (changes: Partial<Begun>) => change({ ...begun, command: undefined, ...changes });
+  const edit = (changes: Partial<Begun>) => form.set({ ...begun, ...changes });
   const isWhole = text.trim() !== "" && (isMail || partsOf(text.trim() + channel.signature).parts <= PARTS_MAX);
 
-  const send = () => isWhole && does(async () => {
+  const send = () => isWhole && form.submit(async (_, call) => {
     const place = unfilled(text, setup.templates);
     if (place) throw new Error(t("inboxUnfilled", { place }));
-    const { command = newId() } = begun;
     const json: Http.NewConversation = { channel: channel.id, to: begun.to.trim(), text: text.trim(), who, ...(isMail ? { subject, files, markdown, cc: parseAddresses(copies.cc), bcc: parseAddresses(copies.bcc) } : {}) };
-    edit({ command });
-    try {
-      show((await api.ask<Http.ConversationResult>(`${CONVERSATIONS}?command=${command}`, { method: "POST", json })).number);
-      change(undefined);
-    } catch (error) {
-      if (!["unavailable", "unknown"].includes(codeOf(error) ?? "")) edit({});
-      throw error;
-    }
+    show((await call("POST /conversations", { json })).number);
   });
   return (
     <Sheet title={who.name ? `${t("inboxNew")}${t("colon")}${who.name}` : t("inboxNew")} data-testid="first">
       <Form send={send}>
-        <Radio.Group aria-label={t("inboxChannel")} value={channel.id} options={channels.map(({ id, name }) => ({ value: id, label: name || id }))} onChange={({ target: { value } }) => edit({ channel: value as string, ...(begun.to === addressIn(channel.id) ? { to: addressIn(value as string) } : {}) })} />
+        <Radio.Group aria-label={t("inboxChannel")} value={channel.id} options={channels.map((one) => ({ value: one.id, label: name.of(one) }))} onChange={({ target: { value } }) => edit({ channel: value as string, ...(begun.to === addressIn(channel.id) ? { to: addressIn(value as string) } : {}) })} />
         <label className="order-field">{t("inboxTo")}<Input autoFocus required inputMode={isMail ? "email" : "tel"} value={begun.to} onChange={(event) => edit({ to: event.target.value })} /></label>
         {isMail && <Copies {...copies} change={(changes) => edit({ copies: { ...copies, ...changes } })} />}
         {isMail && <label className="order-field">{t("inboxSubject")}<Input required value={subject} onChange={(event) => edit({ subject: event.target.value })} /></label>}
@@ -69,10 +61,10 @@ export function First({ setup, channels, from, offered, customer }: Props) {
         {isMail && <FormattingSwitch isOn={markdown} change={(markdown) => edit({ markdown })} />}
         {isMail && markdown && <Preview text={text} />}
         {isMail ? <Attach files={files} add={(file) => edit({ files: [...files, file] })} remove={(gone) => edit({ files: files.filter(({ hash }) => hash !== gone) })} /> : <Parts text={text.trim() + channel.signature} />}
-        <Wrong error={error} />
+        <FormNotice form={form} />
         <div className="row">
-          <Button type="primary" htmlType="submit" title="Ctrl+Enter" disabled={!isWhole} loading={isBusy}>{t("inboxSend")}</Button>
-          <Button onClick={() => (change(undefined), show(from))}>{t("throwAway")}</Button>
+          <Button type="primary" htmlType="submit" title="Ctrl+Enter" disabled={!isWhole} loading={form.isBusy}>{t("inboxSend")}</Button>
+          <Button onClick={() => (form.discard(), show(from))}>{t("throwAway")}</Button>
         </div>
       </Form>
     </Sheet>

@@ -19,7 +19,7 @@ export function Preview({ text }: { text: string }): ReactElement {
   const { t } = useText();
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard has to reach it.
-    <section className="inbox-preview" tabIndex={0} aria-label={t("mailPreview")}>
+    <section className="inbox-preview" tabIndex={0} aria-label={t("preview")}>
       {text.trim() ? <FormattedText text={text} /> : <span className="soft small">{t("mailFormattingHint")}</span>}
     </section>
   );

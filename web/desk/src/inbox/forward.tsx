@@ -5,11 +5,12 @@ import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
-import { codeOf, newId, useDraft, useWork } from "../orders/asking";
-import { Attach, Form, Wrong } from "../orders/parts";
+import { FormNotice, useForm } from "../form";
+import { Attach, Form } from "../orders/parts";
 import { Hint } from "../parts";
+import type { Call } from "../routes";
 import { parseAddresses } from "./addresses";
-import { useAct } from "./asking";
+import { act } from "./asking";
 import { Copies, type TypedCopies } from "./copies";
 import { FormattingSwitch, Preview } from "./formatting";
 
@@ -20,8 +21,6 @@ interface Draft extends TypedCopies {
   /** The hashes of the conversation's files that are left out. */
   without: string[];
   added: Http.Attachment[];
-  /** Kept until the server has answered, so that a retry sends no second mail. */
-  command?: string | undefined;
 }
 
 const EMPTY: Draft = { to: "", cc: "", bcc: "", text: "", markdown: false, without: [], added: [] };
@@ -35,30 +34,25 @@ interface Props {
 
 export function Forward({ detail: { conversation, messages }, only, close }: Props): ReactElement {
   const { t } = useText();
-  const act = useAct();
-  const { isBusy, error, does } = useWork();
-  const [draft = EMPTY, keep] = useDraft<Draft>(`forward.${conversation.number}.${only?.number ?? ""}`);
-  const edit = (changes: Partial<Draft>): void => keep({ ...draft, command: undefined, ...changes });
+  const form = useForm({
+    name: `conversation.${conversation.number}.forward.${only?.number ?? "all"}`,
+    saved: EMPTY,
+    save,
+  });
+  const { value: draft, change: edit } = form;
   const forwarded = only
     ? [only]
     : messages.filter(({ by, from, is_forward }) => (by === "customer" && !from) || (by === "agent" && !is_forward));
   const offered = [...new Map(forwarded.flatMap(({ files }) => files).map((file) => [file.hash, file])).values()];
 
-  async function send(): Promise<void> {
+  async function save(_: Draft, call: Call): Promise<void> {
     const [to = "", ...others] = parseAddresses(draft.to);
-    const { text, markdown, command = newId() } = draft;
+    const { text, markdown } = draft;
     const chosen = [...offered.filter(({ hash }) => !draft.without.includes(hash)), ...draft.added];
     const files = chosen.map(({ hash, name }) => ({ hash, name }));
     const copies = { cc: [...others, ...parseAddresses(draft.cc)], bcc: parseAddresses(draft.bcc) };
     const message = only?.number ?? null;
-    edit({ command });
-    try {
-      await act(conversation.number, { verb: "forward", to, text, files, markdown, message, ...copies }, command);
-    } catch (failure) {
-      if (!["unavailable", "unknown"].includes(codeOf(failure) ?? "")) edit({});
-      throw failure;
-    }
-    keep(undefined);
+    await act(call, conversation.number, { verb: "forward", to, text, files, markdown, message, ...copies });
     close();
   }
 
@@ -67,7 +61,7 @@ export function Forward({ detail: { conversation, messages }, only, close }: Pro
   }
   return (
     <Modal open title={t(only ? "mailForward" : "mailForwardAll")} footer={null} width={640} onCancel={close}>
-      <Form send={() => does(send)}>
+      <Form send={form.submit}>
         <Hint>{t("mailForwardHint")}</Hint>
         <Input
           autoFocus
@@ -106,9 +100,9 @@ export function Forward({ detail: { conversation, messages }, only, close }: Pro
           add={(file) => edit({ added: [...draft.added, file] })}
           remove={(gone) => edit({ added: draft.added.filter(({ hash }) => hash !== gone) })}
         />
-        <Wrong error={error} />
+        <FormNotice form={form} />
         <div className="row">
-          <Button type="primary" htmlType="submit" title="Ctrl+Enter" loading={isBusy}>
+          <Button type="primary" htmlType="submit" title="Ctrl+Enter" loading={form.isBusy}>
             {t("inboxSend")}
           </Button>
           <Button onClick={close}>{t("cancel")}</Button>

@@ -1,19 +1,17 @@
 // The labels and the result of a conversation.
 
 import { type GetRef, Select } from "antd";
-import { type ReactElement, useRef } from "react";
+import { type ReactElement, useRef, useState } from "react";
 import { flushSync } from "react-dom";
 import type { Http } from "tandem-client";
 
-import { useText } from "../context";
-import { useWork } from "../orders/asking";
+import { useDesk, useText } from "../context";
 import { Wrong } from "../orders/parts";
-import { useAct, useKeys } from "./asking";
+import { act, useKeys } from "./asking";
 
 interface Props {
   conversation: Http.Conversation;
   setup: Http.InboxSetup;
-  done: () => void;
   /** Opens the details, which a narrow window hides. */
   reveal: () => void;
 }
@@ -22,13 +20,11 @@ export function options(values: string[] = []): { value: string; label: string }
   return values.map((value) => ({ value, label: value }));
 }
 
-export function Labels({ conversation: { number, labels = [], result }, setup, done, reveal }: Props): ReactElement {
+export function Labels({ conversation: { number, labels = [], result }, setup, reveal }: Props): ReactElement {
   const { t } = useText();
-  const act = useAct();
-  const { error, does } = useWork();
+  const { api } = useDesk();
+  const [error, setError] = useState<unknown>();
   const field = useRef<GetRef<typeof Select>>(null);
-  // Changes go one after the other, so that none is dropped when they are typed quickly.
-  const last = useRef<Promise<unknown>>(Promise.resolve());
   useKeys({
     KeyL: () => {
       flushSync(reveal);
@@ -37,10 +33,9 @@ export function Labels({ conversation: { number, labels = [], result }, setup, d
   });
 
   function change(changes: Omit<Http.ConversationAct, "verb">): void {
-    const send = (): Promise<void> => act(number, { verb: "label", ...changes }).then(done);
-    const sent = last.current.then(send, send);
-    last.current = sent;
-    does(() => sent);
+    // `useWrite` would drop a label that is typed while another is on its way.
+    setError(undefined);
+    act(api.call, number, { verb: "label", ...changes }).catch(setError);
   }
   return (
     <div className="row inbox-labels" data-testid="labels">

@@ -10,13 +10,14 @@ import { ChannelIcon } from "../channel-icon";
 import { useColleagues } from "../colleagues";
 import { useDesk, useFloor, useNow, useText } from "../context";
 import { colour, type Colour } from "../frame/theme";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Hint, Mark, Vacant, When } from "../parts";
 import { roleIn } from "../rights";
 import { TabBar } from "../tab-bar";
 import { clock } from "../text";
-import { inboxLink, show, useKeys, useList, useNames } from "./asking";
+import { inboxLink, show, useKeys, useList, useQueues, useTitles } from "./asking";
 import { Bulk, selectionOf, type Selection } from "./bulk";
 import { Flags } from "./flags";
 import { options } from "./labels";
@@ -46,14 +47,16 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
   const { person } = useDesk();
   const [selection, select] = useState<Selection>();
   const { t, say } = useWords();
-  const names = useNames();
+  const name = useNames();
+  const titles = useTitles();
+  const queues = useQueues();
   const [filters, setFilters] = useFilters();
   const list = (Object.keys(LISTS) as Http.ConversationList[]).find((list) => list === filters["list"]) ?? (roleIn(person, "conversations") === "agent" ? "mine" : "open");
   const { q = "", channel = "", queue = "", label = "", agent = "", after = "" } = filters;
   const [typed, setTyped] = useState(q);
   useEffect(() => setTyped(q), [q]);
   const filter = (changes: Filters) => setFilters({ after: "", ...changes });
-  const { answer, error } = useList(list, Object.fromEntries(Object.entries({ q, channel, queue, label, agent, after }).filter(([, value]) => value)));
+  const { answer, error, again } = useList(list, Object.fromEntries(Object.entries({ q, channel, queue, label, agent, after }).filter(([, value]) => value)));
   const items = answer?.items ?? [];
 
   const labels = [...new Set([...(setup.labels ?? []), ...items.flatMap((one) => one.labels ?? [])])];
@@ -90,13 +93,13 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
       {showsFilters && <div className="inbox-filters">
         {(channel || setup.channels.length > 1) && (
           <Select
-            allowClear aria-label={t("inboxChannel")} placeholder={t("allChannels")} value={channel || null} options={setup.channels.map(({ id, name }) => ({ value: id, label: name || id }))}
+            allowClear aria-label={t("inboxChannel")} placeholder={t("allChannels")} value={channel || null} options={setup.channels.map((one) => ({ value: one.id, label: name.of(one) }))}
             popupMatchSelectWidth={false} onChange={(channel?: string | null) => filter({ channel: channel ?? "" })}
           />
         )}
         {(queue || Object.keys(setup.queues).length > 1) && (
           <Select
-            allowClear aria-label={t("queue")} placeholder={t("allQueues")} value={queue || null} options={Object.entries(setup.queues).map(([value, label]) => ({ value, label }))}
+            allowClear aria-label={t("queue")} placeholder={t("allQueues")} value={queue || null} options={queues}
             popupMatchSelectWidth={false} onChange={(queue?: string | null) => filter({ queue: queue ?? "" })}
           />
         )}
@@ -110,7 +113,7 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
           <AgentFilter agent={agent} choose={(agent) => filter({ agent })} />
         )}
       </div>}
-      {selection && <Bulk items={items} selection={selection} select={select} setup={setup} />}
+      {selection && <Bulk items={items} selection={selection} select={select} setup={setup} done={again} />}
       <Wrong error={error} />
       <div className="inbox-lines">
         {answer && items.length === 0 && <Vacant title={t("inboxNone")} hint={list === "mine" && !q && <WhyNone />} />}
@@ -119,15 +122,15 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
             const isOwn = one.agent === person.agent;
             return (
               <li key={one.number}>
-                {selection && <Checkbox aria-label={t("inboxSelectOne", { number: one.number, about: [names.customer(one), names.text(one.subject)].filter(Boolean).join(", ") })} checked={one.number in selection} onChange={() => toggle(one)} />}
+                {selection && <Checkbox aria-label={t("inboxSelectOne", { number: one.number, about: [titles.customer(one), titles.text(one.subject)].filter(Boolean).join(", ") })} checked={one.number in selection} onChange={() => toggle(one)} />}
                 <a id={`conversation-${one.number}`} href={inboxLink(one.number)} aria-current={one.number === shown}>
-                  <span className="inbox-avatar"><Avatar name={names.customer(one)} /><ChannelIcon kind={one.kind} /></span>
-                  <b className="order-short">{names.customer(one)}</b>
+                  <span className="inbox-avatar"><Avatar name={titles.customer(one)} /><ChannelIcon kind={one.kind} /></span>
+                  <b className="order-short">{titles.customer(one)}</b>
                   <Due of={one} />
-                  <span className="order-short">{[...new Set([one.subject, (!one.first_answered && (one.question || one.first_text)) || one.last_text])].filter(Boolean).map(names.text).join(" · ")}</span>
+                  <span className="order-short">{[...new Set([one.subject, (!one.first_answered && (one.question || one.first_text)) || one.last_text])].filter(Boolean).map(titles.text).join(" · ")}</span>
                   <span>{isOwn && one.unread > 0 && <b className="count" role="img" aria-label={t("inboxUnread", { count: one.unread })}>{one.unread}</b>}</span>
                   <span className="order-short soft small">
-                    <State of={one} /> · {[say(KINDS[one.kind]), one.agent && !isOwn && one.state !== "waiting" ? names.person(one.agent) : one.queue && names.queue(one.queue)].filter(Boolean).join(" · ")}
+                    <State of={one} /> · {[say(KINDS[one.kind]), one.agent && !isOwn && one.state !== "waiting" ? name("person", one.agent) : one.queue && name("queue", one.queue)].filter(Boolean).join(" · ")}
                   </span>
                   <Flags isBrief of={one} />
                 </a>

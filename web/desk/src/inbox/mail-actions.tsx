@@ -5,22 +5,21 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
-import { useWork } from "../orders/asking";
 import { Form, Wrong } from "../orders/parts";
 import { Hint } from "../parts";
-import { show, useAct } from "./asking";
+import type { Call } from "../routes";
+import { useWrite } from "../write";
+import { act, show } from "./asking";
 import { Forward } from "./forward";
 
 interface Props {
   detail: Http.ConversationDetail;
   said: Http.Said;
-  done: () => void;
 }
 
-export function MailActions({ detail, said, done }: Props): ReactElement {
+export function MailActions({ detail, said }: Props): ReactElement {
   const { t } = useText();
-  const act = useAct();
-  const { error, does } = useWork();
+  const { run } = useWrite();
   const [dialog, setDialog] = useState<"forward" | "split">();
   const { number, recipient, address } = detail.conversation;
   const items = [{ key: "forward", label: t("mailForward"), onClick: () => setDialog("forward") }];
@@ -29,14 +28,10 @@ export function MailActions({ detail, said, done }: Props): ReactElement {
   }
   const to = said.from;
   if (said.by === "customer" && to && to !== (recipient ?? address)) {
-    const redirect = (): void => does(() => act(number, { verb: "redirect", to }).then(done));
+    const redirect = (): void => void run((call) => act(call, number, { verb: "redirect", to }));
     items.push({ key: "reply", label: t("inboxToSender", { address: to }), onClick: redirect });
   }
-
-  function close(): void {
-    setDialog(undefined);
-    done();
-  }
+  const close = (): void => setDialog(undefined);
   return (
     <>
       <Dropdown autoFocus trigger={["click"]} menu={{ items }}>
@@ -44,25 +39,23 @@ export function MailActions({ detail, said, done }: Props): ReactElement {
           •••
         </Button>
       </Dropdown>
-      <Wrong error={error} />
       {dialog === "forward" && <Forward detail={detail} only={said} close={close} />}
-      {dialog === "split" && <Split detail={detail} said={said} done={close} />}
+      {dialog === "split" && <Split detail={detail} said={said} close={close} />}
     </>
   );
 }
 
-function Split({ detail: { conversation }, said, done }: Props): ReactElement {
+function Split({ detail: { conversation }, said, close }: Props & { close: () => void }): ReactElement {
   const { t } = useText();
-  const act = useAct();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [text, setText] = useState(conversation.subject);
 
-  async function split(): Promise<void> {
-    show((await act(conversation.number, { verb: "split", message: said.number, text })).number);
+  async function split(call: Call): Promise<void> {
+    show((await act(call, conversation.number, { verb: "split", message: said.number, text })).number);
   }
   return (
-    <Modal open title={t("mailSplit")} footer={null} onCancel={done}>
-      <Form send={() => does(split)}>
+    <Modal open title={t("mailSplit")} footer={null} onCancel={close}>
+      <Form send={() => run(split)}>
         <Hint>{t("mailSplitHint")}</Hint>
         <Input
           autoFocus
@@ -77,7 +70,7 @@ function Split({ detail: { conversation }, said, done }: Props): ReactElement {
           <Button type="primary" htmlType="submit" loading={isBusy}>
             {t("mailSplit")}
           </Button>
-          <Button onClick={done}>{t("cancel")}</Button>
+          <Button onClick={close}>{t("cancel")}</Button>
         </div>
       </Form>
     </Modal>

@@ -8,7 +8,7 @@ import type { Http } from "tandem-client";
 import { Markdown } from "../knowledge/markdown";
 import { Attached, isVoiceNote } from "../orders/parts";
 import { useWords } from "../orders/words";
-import { CONVERSATIONS, useNames } from "./asking";
+import { useTitles } from "./asking";
 
 /** Larger pictures and voice notes need a click. */
 const AUTOMATIC_BYTES_MAX = 8 << 20;
@@ -28,7 +28,7 @@ export function FormattedText({ text }: { text: string }): ReactElement {
 
 export function Envelope({ said: { envelope, at, by } }: { said: Http.Said }): ReactElement | null {
   const { t, time } = useWords();
-  const names = useNames();
+  const titles = useTitles();
   if (!envelope) return null;
   const { to = [], cc = [], bcc = [], via, alias, date } = envelope;
   const fields: [string, string[]][] = [
@@ -42,7 +42,7 @@ export function Envelope({ said: { envelope, at, by } }: { said: Http.Said }): R
   const shown = fields.filter(([, values]) => values.length > 0);
   return (
     <div className="soft small inbox-envelope" data-testid="envelope">
-      {shown.map(([label, values]) => `${label}${t("colon")}${values.map(names.text).join(", ")}`).join(" · ")}
+      {shown.map(([label, values]) => `${label}${t("colon")}${values.map(titles.text).join(", ")}`).join(" · ")}
     </div>
   );
 }
@@ -58,14 +58,22 @@ interface Props {
 
 export function MessageText({ said, conversation, isRecent, isFirst }: Props): ReactElement {
   const { t } = useWords();
-  const names = useNames();
+  const titles = useTitles();
   const { quoted = "", quotes = [], files } = said;
 
   function attachment({ hash, name, media_type = "", bytes = 0 }: Http.Said["files"][number]): ReactElement {
     const isMedia = /^(image|audio)\//.test(media_type) || (media_type.startsWith("video/") && isVoiceNote(name));
-    const path = `${CONVERSATIONS}/${conversation}/files/${hash}`;
+    const input = { path: { conversation, hash } };
     const atOnce = isRecent && isMedia && bytes <= AUTOMATIC_BYTES_MAX;
-    return <Attached key={`${hash} ${name}`} path={path} name={name} atOnce={atOnce} />;
+    return (
+      <Attached
+        key={`${hash} ${name}`}
+        route="GET /conversations/{conversation}/files/{hash}"
+        input={input}
+        name={name}
+        atOnce={atOnce}
+      />
+    );
   }
 
   function withPictures(text: string): ReactElement[] {
@@ -78,7 +86,7 @@ export function MessageText({ said, conversation, isRecent, isFirst }: Props): R
   }
   return (
     <>
-      {said.is_markdown ? <FormattedText text={names.text(said.text)} /> : withPictures(names.text(said.text))}
+      {said.is_markdown ? <FormattedText text={titles.text(said.text)} /> : withPictures(titles.text(said.text))}
       {files.filter(({ name }) => said.is_markdown || !said.text.includes(`[image: ${name}]`)).map(attachment)}
       {quoted && (
         <details className="inbox-quoted" open={isFirst || !said.text}>

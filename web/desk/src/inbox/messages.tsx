@@ -10,15 +10,15 @@ import type { Http } from "tandem-client";
 import { useModule } from "../branding";
 import { useDesk, useNow } from "../context";
 import { FaxMessage } from "../fax/message";
-import { useWork } from "../orders/asking";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Mark, When } from "../parts";
+import { useWrite } from "../write";
 import { isMail } from "./addresses";
-import { CONVERSATIONS, inboxLink, useAct, useNames } from "./asking";
+import { act, inboxLink, useTitles } from "./asking";
 import { MailActions } from "./mail-actions";
 import { Envelope, MessageText } from "./message-text";
-import { QuotedAnswers } from "./quoted-answers";
 import { EVENTS, FATES } from "./words";
 import { otherSender } from "./sender";
 
@@ -32,14 +32,12 @@ interface Props {
   detail: Http.ConversationDetail;
   mayAct: boolean;
   bySms: ((text: string) => void) | undefined;
-  done: () => void;
 }
 
 export function Messages(props: Props) {
   const { detail } = props;
-  const { api } = useDesk();
   const { t } = useWords();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [earlier, setEarlier] = useState<Pick<Http.ConversationDetail, "messages" | "has_more">>();
   const [leftAt, setLeftAt] = useState<number>();
   const [box, lines] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
@@ -61,8 +59,8 @@ export function Messages(props: Props) {
     top.current = scrollTop;
     setLeftAt(isAtEnd.current ? undefined : (leftAt ?? last?.number));
   }
-  const more = () => does(async () => {
-    const page = await api.ask<Http.ConversationDetail>(`${CONVERSATIONS}/${detail.conversation.number}?before=${all[0]!.number}`);
+  const more = () => run(async (call) => {
+    const page = await call("GET /conversations/{conversation}", { path: { conversation: detail.conversation.number }, query: { before: all[0]!.number } });
     setEarlier({ messages: [...page.messages, ...all], has_more: page.has_more });
     requestAnimationFrame(() => document.getElementById(`said-${all[0]!.number}`)?.scrollIntoView({ block: "nearest" }));
   });
@@ -86,52 +84,52 @@ export function Messages(props: Props) {
 function Typing({ it }: { it: Http.Conversation }) {
   const { person } = useDesk();
   const { t } = useWords();
-  const names = useNames();
+  const name = useNames();
+  const titles = useTitles();
   const now = useNow();
   const typing = Object.entries(it.typing).filter(([who, until]) => until > now && who !== person.agent);
-  return <span className="row" role="status">{typing.map(([who]) => <Mark key={who} tone={who ? "held" : "away"}>{t("inboxTypes", { who: who ? names.person(who) : names.customer(it) })}</Mark>)}</span>;
+  return <span className="row" role="status">{typing.map(([who]) => <Mark key={who} tone={who ? "held" : "away"}>{t("inboxTypes", { who: who ? name("person", who) : titles.customer(it) })}</Mark>)}</span>;
 }
 
 function Event({ said }: { said: Http.Said }) {
   const { say, time } = useWords();
-  const names = useNames();
+  const name = useNames();
   const [what = "", ...rest] = said.text in EVENTS ? [said.text] : said.text.split(" ");
   const of = rest.join(" ");
-  const about = !of ? "" : what === "snoozed" && Number(of) ? `→ ${time(Number(of))}` : what === "moved" ? names.queue(of) : what.startsWith("split") ? <a href={inboxLink(of)}>{of}</a>
-    : ["merged", "redirected", "rule", "rated"].includes(what) ? of : names.person(of);
-  return <div id={`said-${said.number}`} className="inbox-event soft small">{say(EVENTS[what]) || what} {about}{said.agent && said.agent !== of && ` · ${names.person(said.agent)}`} · <When at={said.at} /></div>;
+  const about = !of ? "" : what === "snoozed" && Number(of) ? `→ ${time(Number(of))}` : what === "moved" ? name("queue", of) : what.startsWith("split") ? <a href={inboxLink(of)}>{of}</a>
+    : ["merged", "redirected", "rule", "rated"].includes(what) ? of : name("person", of);
+  return <div id={`said-${said.number}`} className="inbox-event soft small">{say(EVENTS[what]) || what} {about}{said.agent && said.agent !== of && ` · ${name("person", said.agent)}`} · <When at={said.at} /></div>;
 }
 
-function Message({ said, isRecent, detail, mayAct, bySms, done }: Props & { said: Http.Said; isRecent: boolean }) {
+function Message({ said, isRecent, detail, mayAct, bySms }: Props & { said: Http.Said; isRecent: boolean }) {
   const hasKnowledge = useModule("knowledge");
   const { conversation: it, messages } = detail;
   const { t, say } = useWords();
-  const names = useNames();
-  const act = useAct();
-  const { isBusy, error, does } = useWork();
+  const name = useNames();
+  const titles = useTitles();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [showsMail, setShowsMail] = useState(false);
   const { by, fate } = said;
-  const writer = by === "customer" ? otherSender(it, said) ?? names.customer(it) : by === "bot" ? t("inboxBot") : by === "notice" ? t("inboxNotice") : names.person(said.agent ?? "");
+  const writer = by === "customer" ? otherSender(it, said) ?? titles.customer(it) : by === "bot" ? t("inboxBot") : by === "notice" ? t("inboxNotice") : name("person", said.agent);
   const isOutsider = by === "customer" && (said.conversation === it.number || isMail(it) || Boolean(it.who.email)) && Boolean(said.from) && ![it.recipient, it.who.email, it.who.phone].includes(said.from);
   const isFirst = !detail.has_more && messages.find((one) => one.conversation === said.conversation && one.by !== "event") === said;
   const isInDoubt = fate === "failed" || fate === "unknown";
   const words = ({ text, files }: Http.Said) => JSON.stringify([text, files]);
   const mayRepeat = isInDoubt && mayAct && said.conversation === it.number && !messages.some((later) => later.number > said.number && later.fate && words(later) === words(said));
-  const resend = () => does(() => act(it.number, { verb: "resend", message: said.number }).then(done));
+  const resend = () => run((call) => act(call, it.number, { verb: "resend", message: said.number }));
   return (
     <article id={`said-${said.number}`} className="inbox-said" data-by={by}>
       <div className="soft small">
         {[writer, said.is_forward && t("mailForwarded"), said.to && t("inboxSentTo", { address: said.to }), by === "whisper" && t("inboxWhispered"), said.is_automatic && t("inboxAutomatic"), said.conversation !== it.number && `${t("inboxConversation")} ${said.conversation}`].filter(Boolean).join(" · ")} · <When at={said.at} />
         {isOutsider && <> <Mark tone="held">{t("mailOutsider")}</Mark></>}
-        {isMail(it) && mayAct && !it.merged_into && (by === "customer" || by === "agent") && <MailActions detail={detail} said={said} done={done} />}
+        {isMail(it) && mayAct && !it.merged_into && (by === "customer" || by === "agent") && <MailActions detail={detail} said={said} />}
       </div>
       <Envelope said={said} />
       <div className="inbox-bubble">
         <MessageText said={said} conversation={it.number} isRecent={isRecent} isFirst={isFirst} />
-        <QuotedAnswers said={said} messages={messages} />
-        {said.fax && <FaxMessage detail={detail} said={said} fax={said.fax} isRecent={isRecent} mayAct={mayAct && !it.merged_into} done={done} />}
+        {said.fax && <FaxMessage detail={detail} said={said} fax={said.fax} isRecent={isRecent} mayAct={mayAct && !it.merged_into} />}
         {said.is_sealed && <p className="soft">{t("inboxSealed")}</p>}
-        {said.choices.length > 0 && <div className="row small">{said.choices.map(({ key, label }) => <span key={key} className="order-said">{key} {label}</span>)}</div>}
+        {said.choices.length > 0 && <div className="row small">{said.choices.map(({ key, label }) => <span key={key} className="order-said">{it.kind !== "chat" && `${key} `}{label || key}</span>)}</div>}
         {hasKnowledge && said.article && <a className="small" href={`#/knowledge/${said.article[0]}`}>{t("inboxArticle", { number: said.article[0] })}</a>}
         {said.html && <div><Button size="small" onClick={() => setShowsMail(true)}>{t("inboxWholeMail")}</Button></div>}
         {said.html && (

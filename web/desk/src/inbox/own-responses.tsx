@@ -1,29 +1,27 @@
 // The dialog in which a person keeps their own canned responses.
 
 import { Button, Input, Modal } from "antd";
-import { type ReactElement, useState } from "react";
+import type { ReactElement } from "react";
 
 import { useText } from "../context";
-import { useWork } from "../orders/asking";
-import { Form, Wrong } from "../orders/parts";
+import { FormNotice, useForm } from "../form";
+import { Form } from "../orders/parts";
 import { Hint } from "../parts";
+import { useWrite } from "../write";
 import { usePreferences } from "./preferences";
 
 export function OwnResponses({ close }: { close: () => void }): ReactElement {
   const { t } = useText();
   const { answers, put } = usePreferences();
-  const { isBusy, error, does } = useWork();
-  const [[name, text], setTyped] = useState(["", ""]);
+  const removal = useWrite();
+  const form = useForm({ name: "own-response", saved: { name: "", text: "" } });
+  const { name, text } = form.value;
   // It is typed behind a slash, and ends at a space.
   const shortcut = name
     .trim()
     .replace(/^\/+/, "")
     .replace(/[\s/]+/g, "-");
-
-  async function save(): Promise<void> {
-    await put("answers", shortcut, text);
-    setTyped(["", ""]);
-  }
+  const remove = (key: string): unknown => removal.run(() => put("answers", key));
   return (
     <Modal open title={t("inboxOwnResponses")} footer={null} width={640} onCancel={close}>
       <ul className="inbox-saved">
@@ -32,16 +30,20 @@ export function OwnResponses({ close }: { close: () => void }): ReactElement {
             <span className="order-short">
               <b>/{key}</b> {value}
             </span>
-            <Button size="small" aria-label={`${t("change")} ${key}`} onClick={() => setTyped([key, value])}>
+            <Button
+              size="small"
+              aria-label={`${t("change")} ${key}`}
+              onClick={() => form.set({ name: key, text: value })}
+            >
               {t("change")}
             </Button>
-            <Button size="small" aria-label={`${t("remove")} ${key}`} onClick={() => does(() => put("answers", key))}>
+            <Button size="small" aria-label={`${t("remove")} ${key}`} onClick={() => remove(key)}>
               {t("remove")}
             </Button>
           </li>
         ))}
       </ul>
-      <Form send={() => does(save)}>
+      <Form send={() => form.submit(() => put("answers", shortcut, text))}>
         <Input
           autoFocus
           required
@@ -50,7 +52,7 @@ export function OwnResponses({ close }: { close: () => void }): ReactElement {
           aria-label={t("inboxShortcut")}
           placeholder={t("inboxShortcut")}
           value={name}
-          onChange={(event) => setTyped([event.target.value, text])}
+          onChange={(event) => form.change({ name: event.target.value })}
         />
         <Input.TextArea
           required
@@ -59,13 +61,13 @@ export function OwnResponses({ close }: { close: () => void }): ReactElement {
           placeholder={t("inboxText")}
           autoSize={{ minRows: 3, maxRows: 10 }}
           value={text}
-          onChange={(event) => setTyped([name, event.target.value])}
+          onChange={(event) => form.change({ text: event.target.value })}
         />
         <Hint>{t("inboxOwnResponsesHint")}</Hint>
-        <Wrong error={error} />
+        <FormNotice form={form} />
         <div className="row">
-          <Button type="primary" htmlType="submit" loading={isBusy}>
-            {t(Object.hasOwn(answers, shortcut) ? "inboxReplace" : "inboxSave")}
+          <Button type="primary" htmlType="submit" loading={form.isBusy}>
+            {t(Object.hasOwn(answers, shortcut) ? "replace" : "keep")}
           </Button>
         </div>
       </Form>

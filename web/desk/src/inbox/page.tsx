@@ -5,15 +5,15 @@ import "./inbox.css";
 
 import { Button, Dropdown, Spin } from "antd";
 import { lazy, Suspense, useState } from "react";
-import type { CustomerView, Http } from "tandem-client";
+import type { Http } from "tandem-client";
 
 import { useFilters, usePathParts } from "../address";
 import { useDesk, useText } from "../context";
 import { SendFax, useFaxChannels } from "../fax/send";
 import { Icon } from "../frame/icons";
 import { Head, Sheet, Vacant } from "../parts";
-import { useGet } from "../query";
-import { roleIn } from "../rights";
+import { useRead } from "../read";
+import { isAtLeast } from "../rights";
 import { inboxLink, show, useInboxSetup } from "./asking";
 import { Conversation } from "./conversation";
 import { First, type Begun } from "./first";
@@ -34,7 +34,7 @@ export default function InboxPage() {
   const [showsResponses, setShowsResponses] = useState(false);
   const [shown = "", from = ""] = usePathParts();
   const [{ customer: id }] = useFilters();
-  const customer = useGet<CustomerView>(shown === "new" && id ? `/api/v1/customers/${encodeURIComponent(id)}` : undefined);
+  const customer = useRead("GET /customers/{id}", shown === "new" && id ? { path: { id } } : undefined);
   const [offered, setOffered] = useState<Record<string, Begun>>({});
   const outward = setup.channels.filter(({ kind }) => kind === "mail" || kind === "sms");
   const begin = (begun: Begun) => (setOffered({ [shown]: begun }), show(`new/${shown}`));
@@ -43,9 +43,10 @@ export default function InboxPage() {
   const menu = [
     ...(hasFax ? [{ key: "fax", label: t("faxSend"), onClick: () => setSendsFax(true) }] : []),
     { key: "responses", label: t("inboxOwnResponses"), onClick: () => setShowsResponses(true) },
-    ...(roleIn(person, "conversations") !== "agent" ? [{ key: "settings", label: t("inboxSettings"), onClick: () => location.assign("#/inbox/settings") }] : []),
+    // The settings are in the Admin area, which supervisors cannot open.
+    ...(isAtLeast(person, "supervisor", "conversations") && !isAtLeast(person, "administrator", "system") ? [{ key: "settings", label: t("inboxSettings"), onClick: () => location.assign("#/inbox/settings") }] : []),
   ];
-  if (shown === "settings") return <Suspense fallback={<Spin />}><Settings setup={setup} /></Suspense>;
+  if (shown === "settings") return <Suspense fallback={<Spin />}><Settings /></Suspense>;
   return (
     <div className="inbox-page fills-screen">
       {sendsFax && <SendFax draft="new" initial={{}} sent={show} close={() => setSendsFax(false)} />}

@@ -3,9 +3,7 @@
 import type { Http } from "tandem-client";
 
 import { useDesk } from "../context";
-import { refresh, useGet } from "../query";
-
-const PATH = "/api/v1/inbox/preferences";
+import { useRead } from "../read";
 
 interface Preferences extends Http.InboxPreferences {
   /** Saves an entry, or removes it if it has no value. */
@@ -14,15 +12,14 @@ interface Preferences extends Http.InboxPreferences {
 
 export function usePreferences(): Preferences {
   const { api } = useDesk();
-  const { answer = { views: {}, answers: {} } } = useGet<Http.InboxPreferences>(PATH);
+  const { answer = { views: {}, answers: {} } } = useRead("GET /inbox/preferences", {});
 
   async function put(list: keyof Http.InboxPreferences, name: string, value?: string): Promise<void> {
     // Read again, because another tab may have saved something.
-    const saved = await api.ask<Http.InboxPreferences>(PATH);
+    const saved = await api.call("GET /inbox/preferences", {});
     const entries = Object.entries(saved[list]).filter(([other]) => other !== name);
     if (value) entries.push([name, value]);
-    await api.ask(PATH, { method: "PUT", json: { ...saved, [list]: Object.fromEntries(entries) } });
-    await refresh(PATH);
+    await api.call("PUT /inbox/preferences", { json: { ...saved, [list]: Object.fromEntries(entries) } });
   }
   return { ...answer, put };
 }

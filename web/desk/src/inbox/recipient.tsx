@@ -5,21 +5,19 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
-import { useWork } from "../orders/asking";
 import { Form, Wrong } from "../orders/parts";
 import { Mark } from "../parts";
-import { useAct } from "./asking";
+import { useWrite } from "../write";
+import { act } from "./asking";
 
 interface Props {
   conversation: Http.Conversation;
   mayChange: boolean;
-  changed: () => void;
 }
 
-export function Recipient({ conversation, mayChange, changed }: Props): ReactElement | null {
+export function Recipient({ conversation, mayChange }: Props): ReactElement | null {
   const { t } = useText();
-  const act = useAct();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [typed, setTyped] = useState<string>();
   const { number, kind, address, who } = conversation;
   if (kind !== "mail" && kind !== "form" && kind !== "sms" && kind !== "fax") return null;
@@ -32,11 +30,7 @@ export function Recipient({ conversation, mayChange, changed }: Props): ReactEle
   );
 
   function redirect(to: string): void {
-    does(async () => {
-      await act(number, { verb: "redirect", to });
-      setTyped(undefined);
-      changed();
-    });
+    void run((call) => act(call, number, { verb: "redirect", to }).then(() => setTyped(undefined)));
   }
 
   if (typed !== undefined) {

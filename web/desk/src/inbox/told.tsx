@@ -2,17 +2,14 @@
 
 import { App } from "antd";
 import { useEffect } from "react";
-import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { useShown } from "../desk";
-import { useAsked } from "../orders/asking";
-import type { Page } from "../records";
+import { useRead } from "../read";
 import { chimes } from "../sound";
 import type { Key } from "../text";
-import { CONVERSATIONS, isMoreThanTyping, isNews, useNames } from "./asking";
+import { useTitles } from "./asking";
 import { needing } from "./count";
-import { dropDrafts } from "./erased-drafts";
 import { heldConversations } from "./held";
 
 const TITLES: Record<string, Key> = { given: "inboxGiven", whisper: "inboxCalled", message: "inboxWritten", overdue: "inboxOverdue" };
@@ -21,10 +18,10 @@ export default function Told() {
   const desk = useDesk();
   const { changes, lights, person } = desk;
   const { t } = useText();
-  const names = useNames();
+  const titles = useTitles();
   const { notification } = App.useApp();
   const isOver = useShown(lights).connection === "over";
-  const { answer } = useAsked<Page<Http.Conversation>>(isOver ? undefined : `${CONVERSATIONS}?list=mine`, undefined, { after: isMoreThanTyping });
+  const { answer } = useRead("GET /conversations", isOver ? undefined : { query: { list: "mine" } });
   const own = (answer?.items ?? []).filter(({ agent }) => agent === person.agent);
   const count = own.filter(({ state, due_since, unread }) => state === "given" || (state === "open" && due_since) || unread > 0).length
     + (answer?.items ?? []).filter(({ agent, mentioned }) => agent !== person.agent && mentioned?.includes(person.agent)).length;
@@ -34,11 +31,11 @@ export default function Told() {
 
   function tell(key: string, title: string, about: number, duration?: number) {
     const description = <a href={`#/inbox/${about}`} onClick={() => notification.destroy(key)}>{t("orderShow")}</a>;
-    notification.open({ key, title, description, role: "status", placement: "bottomLeft", ...(duration === undefined ? {} : { duration }) });
+    notification.open({ key, title, description, role: "status", ...(duration === undefined ? {} : { duration }) });
   }
 
   useEffect(() => changes.listen(() => {
-    const change = changes.get().filter((change) => isNews(change) && change.asks_you).at(-1);
+    const change = changes.get().filter((change) => change.subject === "conversation" && change.asks_you).at(-1);
     if (!change || (location.hash.split("?")[0] === `#/inbox/${change.about}` && document.hasFocus())) return;
     const title = t(TITLES[change.what] ?? "inboxNeedsYou", { number: change.about });
     if (desk.isHolder) chimes();
@@ -47,13 +44,9 @@ export default function Told() {
     new Notification(title, { tag: "conversation" }).onclick = () => (window.focus(), (location.hash = `#/inbox/${change.about}`));
   }));
 
-  useEffect(() => changes.listen(() => {
-    for (const change of changes.get()) if (isNews(change) && change.what === "erased") dropDrafts(person.agent, change.about);
-  }), [changes, person.agent]);
-
   // One that is not opened goes back to its queue: so its notice stands until then.
   useEffect(() => {
-    if (given) tell("given", `${t("inboxGiven")}${t("colon")}${names.customer(given)}`, given.number, 0);
+    if (given) tell("given", `${t("inboxGiven")}${t("colon")}${titles.customer(given)}`, given.number, 0);
     return () => notification.destroy("given");
   }, [given?.number]);
 
@@ -64,10 +57,10 @@ export default function Told() {
       if (title !== document.title) document.title = title;
       if (needing.get() !== count) needing.set(count);
     }
-    const titles = new MutationObserver(() => put(count));
-    titles.observe(document.querySelector("title")!, { childList: true });
+    const observer = new MutationObserver(() => put(count));
+    observer.observe(document.querySelector("title")!, { childList: true });
     put(count);
-    return () => (titles.disconnect(), put(0));
+    return () => (observer.disconnect(), put(0));
   }, [count]);
   return null;
 }

@@ -1,24 +1,22 @@
 // The report of labels and results: how many conversations of a period have each.
 
 import type { ReactElement } from "react";
-import type { Http } from "tandem-client";
 
 import { useText } from "../context";
 import { ExportButton } from "../export-button";
 import { Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import type { Period } from "../reports/figures";
 import { workbook } from "../reports/workbook";
 
 export function Topics({ period: { from, to } }: { period: Period }): ReactElement | null {
   const { t } = useText();
-  const path = `/api/v1/reports/conversation-topics?from=${from}&to=${to}`;
-  const { answer = [], error } = useGet<Http.ConversationTopic[]>(path);
+  const { answer = [], error } = useRead("GET /reports/conversation-topics", { query: { from, to } });
   if (answer.length === 0 && !error) return null;
   const columns = [
     { title: t("inboxName"), kind: "text" },
-    { title: t("inboxTopicKind"), kind: "text" },
+    { title: t("kind"), kind: "text" },
     { title: t("inboxTopicCount"), kind: "count" },
     { title: t("inboxTopicOpen"), kind: "count" },
   ] as const;

@@ -9,15 +9,14 @@ import { useModule } from "../branding";
 import { useColleagues } from "../colleagues";
 import { useDesk, useText } from "../context";
 import { useHistory } from "../customers/history";
-import { wrong } from "../desk";
-import { useDraft, useWork } from "../orders/asking";
+import { useForm } from "../form";
 import { Form, Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
-import { refresh } from "../query";
 import { isAtLeast, roleIn } from "../rights";
 import { keyOf, type Key } from "../text";
+import { useWrite } from "../write";
 import { isMail } from "./addresses";
-import { CONVERSATIONS, ERASED, isUnseen, show, useAct, useKeys, useNames } from "./asking";
+import { act, ERASED, isUnseen, show, useKeys, useQueues, useTitles } from "./asking";
 import { Forward } from "./forward";
 import { KINDS } from "./words";
 
@@ -30,46 +29,44 @@ const HOUR_MS = 3_600_000;
 /** A long conversation is deleted in several steps. */
 const DELETE_WITHIN_MS = 60_000;
 
-export function Verbs({ detail, seen, mayAct, done }: { detail: Http.ConversationDetail; seen: number; mayAct: boolean; done: () => void }) {
+export function Verbs({ detail, seen, mayAct }: { detail: Http.ConversationDetail; seen: number; mayAct: boolean }) {
   const hasQuality = useModule("quality");
   const it = detail.conversation;
   const [forwards, setForwards] = useState(false);
-  const { api, person } = useDesk();
+  const { person } = useDesk();
   const { t } = useText();
   const { message, modal } = App.useApp();
-  const names = useNames();
-  const act = useAct();
-  const { isBusy, error, does } = useWork();
-  const [form, setForm] = useDraft<Act & { verb: WithForm }>(`verb.${it.number}`);
+  const titles = useTitles();
+  const { isBusy, error, run } = useWrite({ isInline: true });
+  const { value: form, set: setForm } = useForm<(Act & { verb: WithForm }) | undefined>({ name: `conversation.${it.number}.verb`, saved: undefined });
   const isClosed = it.state === "closed";
   const isOwn = it.agent === person.agent && !["waiting", "flow", "closed"].includes(it.state);
   const isGoing = mayAct && !isClosed;
   const mayChange = mayAct && it.address !== ERASED;
 
-  const send = (sent: Act) => does(async () => {
+  const send = (sent: Act) => run(async (call) => {
     try {
-      await act(it.number, sent);
+      await act(call, it.number, sent);
     } catch (error) {
-      done();
       throw sent.verb === "close" && isUnseen(error) ? new Error(t("inboxWroteAgain")) : error;
     }
     if (sent === form) setForm(undefined);
     // An agent may not be allowed to read it in another queue.
     if (sent.verb === "merge" || (sent.verb === "move" && roleIn(person, "conversations") === "agent")) show(sent.into ?? undefined);
-    else done();
   });
   const close = () => send({ verb: "close", seen });
   const choose = (verb: WithForm) => setForm(verb === "snooze" ? { verb, until: Date.now() + HOUR_MS } : { verb, ...(verb === "merge" ? {} : { text: form?.text ?? "" }) });
   useKeys({ KeyC: isGoing && close });
 
   const askToDelete = () => void modal.confirm({
-    title: t("inboxDeleteAsk", { number: it.number, who: names.customer(it) }), content: t("inboxDeleteHint"),
+    title: t("inboxDeleteAsk", { number: it.number, who: titles.customer(it) }), content: t("inboxDeleteHint"),
     okText: t("inboxDelete"), okButtonProps: { danger: true }, cancelText: t("cancel"), focusable: { autoFocusButton: "cancel" },
-    onOk: () => api.ask(`${CONVERSATIONS}/${it.number}`, { method: "DELETE", within: DELETE_WITHIN_MS }).then(
+    onOk: () => run(async (call) => {
+      await call("DELETE /conversations/{conversation}", { path: { conversation: it.number } }, { timeoutMs: DELETE_WITHIN_MS });
+      void message.success(t("inboxDeleted", { number: it.number }));
       // Without the search, whose index finds the deleted words for another second.
-      () => (void message.success(t("inboxDeleted", { number: it.number })), (location.hash = "#/inbox"), refresh(CONVERSATIONS)),
-      (error: unknown) => void message.error(wrong(error)),
-    ),
+      location.hash = "#/inbox";
+    }),
   });
   const menu = [
     ...(isGoing ? (Object.keys(FORMS) as WithForm[]).slice(isOwn ? 1 : 0).map((verb) => ({ key: verb, label: t(FORMS[verb]), onClick: () => choose(verb) })) : []),
@@ -92,7 +89,7 @@ export function Verbs({ detail, seen, mayAct, done }: { detail: Http.Conversatio
         {menu.length > 0 && <Dropdown autoFocus trigger={["click"]} menu={{ items: menu }}><Button aria-label={t("next")}>•••</Button></Dropdown>}
         {isGoing && <Button title="Alt+C" disabled={isBusy} onClick={close}>{t("inboxClose")}</Button>}
       </div>
-      {forwards && <Forward detail={detail} only={undefined} close={() => (setForwards(false), done())} />}
+      {forwards && <Forward detail={detail} only={undefined} close={() => setForwards(false)} />}
       {Boolean(error || (form && isGoing)) && (
         <div className="inbox-verb" data-testid="verb" onKeyDown={(event) => event.key === "Escape" && !form?.text && setForm(undefined)}>
           {form && isGoing && (
@@ -139,12 +136,12 @@ function Colleague({ it, form, change }: Field) {
 function Queue({ form, change }: Field) {
   const { person } = useDesk();
   const { t } = useText();
-  const { queues } = useNames();
+  const queues = useQueues();
   return (
     <div className="order-fields">
       <Select
         autoFocus showSearch={{ optionFilterProp: "label" }} aria-label={t("queue")} placeholder={t("queue")} value={form.queue ?? null}
-        options={Object.entries(queues).map(([value, label]) => ({ value, label }))} onChange={(queue: string) => change({ queue })}
+        options={queues} onChange={(queue: string) => change({ queue })}
       />
       {roleIn(person, "conversations") !== "agent" && <InputNumber aria-label={t("inboxPriority")} placeholder={t("inboxPriority")} style={{ width: "100%" }} min={0} max={9} precision={0} value={form.priority ?? null} onChange={(priority) => change({ priority })} />}
     </div>

@@ -4,9 +4,9 @@ import { Button, Dropdown, Input, Modal } from "antd";
 import { type ReactElement, useState } from "react";
 
 import type { Filters } from "../address";
-import { useWork } from "../orders/asking";
 import { Form, Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
+import { useWrite } from "../write";
 import { usePreferences } from "./preferences";
 import { LISTS } from "./words";
 
@@ -23,7 +23,7 @@ interface Props {
 export function Views({ filters, filter }: Props): ReactElement {
   const { t, say } = useWords();
   const { views, put } = usePreferences();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [name, setName] = useState<string>();
   const query = String(
     new URLSearchParams(Object.keys(NO_FILTERS).flatMap((key) => (filters[key] ? [[key, filters[key]]] : []))),
@@ -40,15 +40,15 @@ export function Views({ filters, filter }: Props): ReactElement {
     { type: "divider" as const },
     saved === undefined
       ? { key: "save", label: t("inboxViewSave"), onClick: () => setName("") }
-      : { key: "delete", label: t("inboxViewDelete", { name: saved }), onClick: () => does(() => put("views", saved)) },
+      : { key: "delete", label: t("inboxViewDelete", { name: saved }), onClick: () => run(() => put("views", saved)) },
   ];
-  const save = (typed: string): void => does(() => put("views", typed.trim(), query).then(() => setName(undefined)));
+  const save = (typed: string): unknown => run(() => put("views", typed.trim(), query).then(() => setName(undefined)));
   const current = saved ?? (list && say(LISTS[list]));
   return (
     <>
       <Dropdown autoFocus trigger={["click"]} menu={{ items }}>
         <Button size="small" className={current ? "is-on" : ""} data-testid="views">
-          <span className="order-short">{current ?? t("inboxViews")}</span> ▾
+          <span className="order-short">{current ?? t("views")}</span> ▾
         </Button>
       </Dropdown>
       {name === undefined ? (
@@ -68,7 +68,7 @@ export function Views({ filters, filter }: Props): ReactElement {
             <Wrong error={error} />
             <div className="row">
               <Button type="primary" htmlType="submit" loading={isBusy}>
-                {t(Object.hasOwn(views, name.trim()) ? "inboxReplace" : "inboxSave")}
+                {t(Object.hasOwn(views, name.trim()) ? "replace" : "keep")}
               </Button>
             </div>
           </Form>

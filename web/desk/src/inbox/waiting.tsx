@@ -1,14 +1,15 @@
 // A waiting conversation as a row of the live floor: it can be opened and moved, as a waiting call can.
 
-import { App, Button, Dropdown } from "antd";
+import { Button, Dropdown } from "antd";
 import { memo, type NamedExoticComponent } from "react";
 import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
 import { ChannelIcon } from "../channel-icon";
-import { wrong } from "../desk";
+import { useNames } from "../names";
 import { useWords } from "../orders/words";
-import { customerLink, useAct, useNames } from "./asking";
+import { useWrite } from "../write";
+import { act, customerLink, useQueues, useTitles } from "./asking";
 import { Due } from "./lists";
 import { KINDS } from "./words";
 
@@ -20,14 +21,14 @@ export const WaitingConversation: NamedExoticComponent<Props> = memo(function Wa
   const { conversation } = props;
   const { number, queue, kind, subject, question, first_text, last_text } = conversation;
   const { t, say } = useWords();
-  const { message } = App.useApp();
-  const names = useNames();
-  const act = useAct();
-  const who = names.customer(conversation);
-  const items = Object.entries(names.queues).flatMap(([key, label]) => (key === queue ? [] : [{ key, label }]));
+  const name = useNames();
+  const titles = useTitles();
+  const { run } = useWrite();
+  const who = titles.customer(conversation);
+  const items = useQueues().flatMap(({ value: key, label }) => (key === queue ? [] : [{ key, label }]));
 
   function move({ key }: { key: string }): void {
-    act(number, { verb: "move", queue: key }).catch((error: unknown) => void message.error(wrong(error)));
+    void run((call) => act(call, number, { verb: "move", queue: key }));
   }
   return (
     <li>
@@ -37,7 +38,7 @@ export const WaitingConversation: NamedExoticComponent<Props> = memo(function Wa
         <a href={customerLink(conversation) ?? linkTo.conversation(number)}>{who}</a>
       </b>
       <div className="soft order-short">
-        {[queue && names.queue(queue), say(KINDS[kind]), subject || question || first_text || names.text(last_text)]
+        {[queue && name("queue", queue), say(KINDS[kind]), subject || question || first_text || titles.text(last_text)]
           .filter(Boolean)
           .join(" · ")}
       </div>

@@ -1,11 +1,11 @@
 // The report of an erasure: what was erased, and what was kept and why.
 
 import type { ReactElement, ReactNode } from "react";
-import type { CustomerView, Http } from "tandem-client";
+import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
 import { useText } from "../context";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import type { Key } from "../text";
 import type { Job } from "./follow";
 
@@ -45,7 +45,7 @@ const KEPT: Record<string, { text: Key; link?: (id: string) => string; item?: Ke
 
 /** The report keeps no names, because their owners may be erased later. */
 function CustomerName({ id, otherwise }: { id: string; otherwise: string }): ReactNode {
-  return useGet<CustomerView>(`/api/v1/customers/${encodeURIComponent(id)}`).answer?.name || otherwise;
+  return useRead("GET /customers/{id}", { path: { id } }).answer?.name || otherwise;
 }
 
 /** Without `isWhole`, it leaves out the remarks that every erasure has. */

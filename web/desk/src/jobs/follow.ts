@@ -1,30 +1,16 @@
 // Starts a job by uploading a file, and follows it to its end at whichever node answers.
 
 import { useState } from "react";
-import type { ErrorBody } from "tandem-client";
+import type { Http } from "tandem-client";
 
-import { type Api, Refused } from "../api";
+import type { Api } from "../api";
 import { useDesk, useText } from "../context";
-import { codeOf, newId } from "../orders/asking";
-
-export const JOBS = "/api/v1/jobs";
+import { isTemporary, Refused } from "../refused";
+import type { Gives, Route, Takes } from "../routes";
 
 const POLL_MS = 500;
 
-/** `JobView` in docs/openapi.json. */
-export interface Job {
-  id: number;
-  kind: string;
-  about: string;
-  owner?: string;
-  state: "running" | "undoing" | "done" | "failed" | "cancelled";
-  done: number;
-  total: number;
-  can_cancel: boolean;
-  started: number;
-  result?: unknown;
-  error?: ErrorBody;
-}
+export type Job = Http.JobView;
 
 export function isUnfinished({ state }: Job): boolean {
   return state === "running" || state === "undoing";
@@ -37,19 +23,21 @@ export async function follow(api: Api, started: Job, report: (job: Job) => void)
     report(job);
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     try {
-      job = await api.ask<Job>(`${JOBS}/${job.id}`);
+      job = await api.call("GET /jobs/{job}", { path: { job: job.id } });
     } catch (error) {
-      if (!["unavailable", "unknown"].includes(codeOf(error) ?? "")) throw error;
+      if (!isTemporary(error)) throw error;
     }
   }
   return job;
 }
 
+type Result<R extends Route> = Exclude<Gives<R>, Job>;
+
 interface Upload {
   /** The job, while it runs. */
   job: Job | undefined;
-  /** Sends the file, and resolves with the job's result. `within` limits the upload, in milliseconds. */
-  run: <T extends object>(path: string, body: Blob, within: number) => Promise<T>;
+  /** Calls a route with `background=true`, and resolves with its job's result. `timeoutMs` limits the upload. */
+  run: <R extends Route>(route: R, input: Takes<R>, timeoutMs?: number) => Promise<Result<R>>;
 }
 
 export function useJob(): Upload {
@@ -57,13 +45,13 @@ export function useJob(): Upload {
   const { t } = useText();
   const [job, setJob] = useState<Job>();
 
-  async function run<T extends object>(path: string, body: Blob, within: number): Promise<T> {
-    const url = `${path}${path.includes("?") ? "&" : "?"}background=true&command=${newId()}`;
-    const answer = await api.ask<T | Job>(url, { method: "POST", body, within });
+  async function run<R extends Route>(route: R, input: Takes<R>, timeoutMs?: number): Promise<Result<R>> {
+    const query = { ...(input as { query?: object }).query, background: true };
+    const answer = (await api.call(route, { ...input, query }, { timeoutMs })) as object;
     // A dry run starts no job, and neither does a cluster that is not fully upgraded.
-    if (!("can_cancel" in answer)) return answer;
-    const ended = await follow(api, answer, setJob).finally(() => setJob(undefined));
-    if (ended.state === "done") return ended.result as T;
+    if (!("can_cancel" in answer)) return answer as Result<R>;
+    const ended = await follow(api, answer as Job, setJob).finally(() => setJob(undefined));
+    if (ended.state === "done") return ended.result as Result<R>;
     throw ended.state === "failed" && ended.error ? new Refused(ended.error) : new Error(t("jobWasCancelled"));
   }
 

@@ -28,6 +28,6 @@ export const STATES: Record<Job["state"], Key> = {
   running: "jobRunning",
   undoing: "jobUndoing",
   done: "jobDone",
-  failed: "jobFailed",
-  cancelled: "jobCancelled",
+  failed: "o_failed",
+  cancelled: "o_cancelled",
 };

@@ -1,18 +1,17 @@
 // For administrators: the jobs of the last 30 days, with their progress and errors.
 
-import { Button, Table } from "antd";
-import { type ReactElement, useEffect } from "react";
+import { Button } from "antd";
+import { type ReactElement, useState } from "react";
 
 import { linkTo, useFilters } from "../address";
 import { Refused } from "../api";
-import { useDesk, useText } from "../context";
-import { useShown } from "../desk";
-import { nameIn } from "../house";
+import { useText } from "../context";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { Head, Hint, Mark, Sheet, Vacant, When } from "../parts";
-import { useGet } from "../query";
-import type { Page } from "../records";
-import { isUnfinished, JOBS, type Job } from "./follow";
+import { useRead } from "../read";
+import { WideTable } from "../wide-table";
+import { isUnfinished, type Job } from "./follow";
 import { KINDS, STATES } from "./kinds";
 import { JobProgress } from "./progress";
 import { JobResult } from "./result";
@@ -20,21 +19,16 @@ import { JobResult } from "./result";
 /** Every request for the list is in the access log, so it is polled only while a job runs. */
 const POLL_MS = 2_000;
 
-const isOfJobs = ({ subject }: { subject: string }): boolean => subject === "jobs";
-
 export default function JobsPage(): ReactElement {
   const { t } = useText();
-  const house = useShown(useDesk().directory.house);
+  const name = useNames();
   const [{ after }, setFilters] = useFilters();
   const setAfter = (cursor?: string): void => setFilters({ after: cursor });
-  const path = after ? `${JOBS}?${new URLSearchParams({ after })}` : JOBS;
-  const { answer, error, again } = useGet<Page<Job>>(path, { after: isOfJobs });
-  const isRunning = answer?.items.some(isUnfinished);
-  useEffect(() => {
-    const timer = isRunning ? setTimeout(again, POLL_MS) : undefined;
-    return () => clearTimeout(timer);
-  }, [isRunning, again]);
-  const owner = (job: Job): string => (job.owner ? nameIn(house, job.owner) : t("jobSystem"));
+  const [everyMs, setEveryMs] = useState<number>();
+  const { answer, error } = useRead("GET /jobs", { query: { after: Number(after) || null } }, { everyMs });
+  const needed = answer?.items.some(isUnfinished) ? POLL_MS : undefined;
+  if (needed !== everyMs) setEveryMs(needed);
+  const owner = (job: Job): string => (job.owner ? name("person", job.owner) : t("jobSystem"));
   return (
     <>
       <Head title={t("jobs")}>
@@ -46,23 +40,19 @@ export default function JobsPage(): ReactElement {
         {answer?.items.length === 0 ? (
           <Vacant title={t("jobsNone")} hint={t("jobsHint")} />
         ) : (
-          // biome-ignore lint/a11y/noNoninteractiveTabindex: a table that scrolls must be reachable by keyboard.
-          <section className="wide" tabIndex={0} aria-label={t("jobs")}>
-            <Table<Job>
-              size="small"
-              rowKey="id"
-              pagination={false}
-              style={{ minWidth: 640 }}
-              loading={!answer && !error}
-              dataSource={answer?.items ?? []}
-              columns={[
-                { title: t("job"), render: (_, job) => <Name job={job} /> },
-                { title: t("jobOwner"), render: (_, job) => owner(job) },
-                { title: t("jobStarted"), render: (_, job) => <When at={job.started} /> },
-                { title: t("jobProgress"), width: "45%", render: (_, job) => <State job={job} /> },
-              ]}
-            />
-          </section>
+          <WideTable<Job>
+            label={t("jobs")}
+            rowKey="id"
+            minWidth={640}
+            loading={!answer && !error}
+            dataSource={answer?.items ?? []}
+            columns={[
+              { title: t("job"), render: (_, job) => <Name job={job} /> },
+              { title: t("jobOwner"), render: (_, job) => owner(job) },
+              { title: t("jobStarted"), render: (_, job) => <When at={job.started} /> },
+              { title: t("jobProgress"), width: "45%", render: (_, job) => <State job={job} /> },
+            ]}
+          />
         )}
       </Sheet>
     </>
@@ -78,7 +68,7 @@ function Name({ job }: { job: Job }): ReactElement {
       {job.kind === "customer-erasure" ? (
         <a href={`${linkTo.customer(job.about)}?erasure=${job.id}`}>{t("eraseReport")}</a>
       ) : (
-        <Hint>{job.about}</Hint>
+        <About text={job.about} />
       )}
     </>
   );
@@ -95,4 +85,11 @@ function State({ job }: { job: Job }): ReactElement {
       <Wrong error={job.error && new Refused(job.error)} />
     </>
   );
+}
+
+/** The node describes a campaign's job by the campaign's number. */
+function About({ text }: { text: string }): ReactElement {
+  const campaign = Number(/^campaign (\d+)/.exec(text)?.[1]);
+  const { answer } = useRead("GET /campaigns/{campaign}", campaign ? { path: { campaign } } : undefined);
+  return <Hint>{campaign ? answer?.settings.name : text}</Hint>;
 }

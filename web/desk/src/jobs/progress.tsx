@@ -4,18 +4,17 @@ import { Button, Flex, Progress } from "antd";
 import type { ReactElement } from "react";
 
 import { Refused } from "../api";
-import { useDesk, useText } from "../context";
-import { useWork } from "../orders/asking";
+import { useText } from "../context";
 import { Wrong } from "../orders/parts";
-import { JOBS, type Job } from "./follow";
+import { useWrite } from "../write";
+import type { Job } from "./follow";
 import { STATES } from "./kinds";
 
 export function JobProgress({ job }: { job: Job }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const percent = Math.floor((100 * job.done) / Math.max(1, job.total, job.done));
-  const cancel = (): void => does(() => api.ask(`${JOBS}/${job.id}/cancel`, { method: "POST" }));
+  const cancel = (): void => void run((call) => call("POST /jobs/{job}/cancel", { path: { job: job.id } }));
   return (
     <div data-testid="job-progress">
       <Flex gap={12} align="center">

@@ -48,8 +48,6 @@ export const jobs = {
   jobRunning: ["Running", "进行中"],
   jobUndoing: ["Rolling back", "正在回滚"],
   jobDone: ["Done", "已完成"],
-  jobFailed: ["Failed", "失败"],
-  jobCancelled: ["Cancelled", "已取消"],
   jobWasCancelled: ["The import was cancelled.", "导入已取消。"],
   jobArticleImport: ["Import of articles", "导入文章"],
   jobCustomerErasure: ["Customer erasure", "清除客户数据"],

@@ -1,43 +1,44 @@
 // An article on its page: what it says, and for who works on it the verbs that the node offers, its history and its readers.
 
 import { App, Button, Dropdown, Input, Spin } from "antd";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
-import { useDesk, useText } from "../context";
-import { codeOf, useDraft, useWork } from "../orders/asking";
+import { useText } from "../context";
+import { useForm } from "../form";
+import { useNames } from "../names";
 import { Form, Wrong } from "../orders/parts";
 import { Mark, Sheet, Vacant, When } from "../parts";
 import { TabBar } from "../tab-bar";
 import type { Key } from "../text";
-import { ARTICLES, enters, KNOWLEDGE, show, useKnown, withFilters } from "./asking";
+import { useWrite } from "../write";
+import { isOvertaken, show, useArticle, withFilters } from "./asking";
 import { Place } from "./editor";
 import { Compare, History, Readers } from "./history";
-import { State, useNames } from "./parts";
+import { State } from "./parts";
 import { Body, type Coming } from "./reading";
 import { KINDS, libraryName, optionsOf, VERBS } from "./words";
 
 type View = "text" | "compare" | "history" | "readers";
-
-const LOCK_ASKED_EVERY_MS = 10_000;
 
 /** Behind a word. */
 const RARE: Http.ArticleVerb[] = ["discard", "move", "archive", "delete"];
 const QUESTIONS = { discard: "knowDiscardAsk", archive: "knowArchiveAsk", delete: "knowDeleteAsk", "take-over": "knowTakeOverAsk" } as const;
 
 function Verbs({ detail, libraries, done }: { detail: Http.ArticleDetail; libraries: Http.LibraryView[]; done: () => void }) {
-  const { api } = useDesk();
   const { t } = useText();
   const { modal } = App.useApp();
   const { article, content: { title = "" }, revision: { revision } } = detail;
-  const [act, setAct] = useDraft<Http.ArticleAct>(`article.act.${article.number}`);
-  const { isBusy, error, does } = useWork();
-  const send = (json: Http.ArticleAct) => does(async () => {
-    await enters(api, `${ARTICLES}/${article.number}`, { ...json, version: article.version }).catch((error: unknown) => {
-      throw codeOf(error) === "conflict" && json.verb !== "move" ? new Error(t("knowChanged")) : error;
+  const { value: act, set: setAct } = useForm<Http.ArticleAct | null>({ name: `article.${article.number}.act`, saved: null });
+  const { isBusy, error, run } = useWrite({ isInline: true });
+  const send = (json: Http.ArticleAct) => run(async (call) => {
+    // Taking over is the way back to one's unsaved text, so it does not ask about that.
+    const options = json.verb === "take-over" ? { form: `article.${article.number}.edit` } : {};
+    await call("POST /articles/{article}", { path: { article: article.number }, json: { ...json, version: article.version } }, options).catch((error: unknown) => {
+      throw isOvertaken(error) ? new Error(t("knowChanged")) : error;
     });
-    setAct(undefined);
+    setAct(null);
     done();
     if (json.verb === "delete") show();
     if (json.verb === "take-over") show(`${article.number}/edit`);
@@ -76,7 +77,7 @@ function Verbs({ detail, libraries, done }: { detail: Http.ArticleDetail; librar
           )}
           <div className="row">
             <Button type="primary" htmlType="submit" loading={isBusy}>{t(act.place ? "save" : "knowSend")}</Button>
-            <Button onClick={() => setAct(undefined)}>{t("cancel")}</Button>
+            <Button onClick={() => setAct(null)}>{t("cancel")}</Button>
           </div>
         </Form>
       )}
@@ -86,10 +87,9 @@ function Verbs({ detail, libraries, done }: { detail: Http.ArticleDetail; librar
 
 /** What a reviewer has to see beside the text. */
 function Facts({ detail: { article, content, learnt }, approves }: { detail: Http.ArticleDetail; approves: boolean }) {
-  const { api } = useDesk();
   const { t } = useText();
-  const { error, does } = useWork();
-  const forget = (text: string) => does(() => enters(api, `${KNOWLEDGE}/phrasings`, { article: article.number, text, approved: false }));
+  const { run } = useWrite();
+  const forget = (text: string) => run((call) => call("POST /knowledge/phrasings", { json: { article: article.number, text, approved: false } }));
   return (
     <dl className="order-facts small">
       {content.from && <div><dt>{t("knowFrom")}</dt><dd><When at={content.from} /></dd></div>}
@@ -98,7 +98,7 @@ function Facts({ detail: { article, content, learnt }, approves }: { detail: Htt
       {learnt[0] && (
         <div>
           <dt>{t("knowLearnt")}</dt>
-          <dd>{learnt.map((text) => <div key={text}>{text} {approves && <Button size="small" type="text" aria-label={`${t("remove")} ${text}`} onClick={() => forget(text)}>✕</Button>}</div>)}<Wrong error={error} /></dd>
+          <dd>{learnt.map((text) => <div key={text}>{text} {approves && <Button size="small" type="text" aria-label={`${t("remove")} ${text}`} onClick={() => forget(text)}>✕</Button>}</div>)}</dd>
         </div>
       )}
     </dl>
@@ -108,21 +108,11 @@ function Facts({ detail: { article, content, learnt }, approves }: { detail: Htt
 /** `worksOn`: one comes from a list of work, and wants the revision that is worked on. */
 export function Article({ number, libraries, coming, worksOn }: { number: number; libraries: Http.LibraryView[]; coming?: Coming | undefined; worksOn: boolean }) {
   const { t } = useText();
-  const names = useNames();
+  const name = useNames();
   const [chosen, choose] = useState<number | "working" | undefined>(worksOn ? "working" : undefined);
   const [filters, filter] = useFilters();
   const setView = (view: View) => filter({ view: view === "text" ? undefined : view });
-  const usual = useKnown<Http.ArticleDetail>(`${ARTICLES}/${number}`);
-  const wanted = (chosen === "working" ? usual.answer?.article.working : chosen) ?? usual.answer?.revision.revision;
-  const isUsual = wanted === usual.answer?.revision.revision;
-  const other = useKnown<Http.ArticleDetail>(isUsual ? undefined : `${ARTICLES}/${number}?revision=${wanted}`);
-  const { answer: detail, error } = isUsual ? usual : other;
-  // No news says that a lock has ended.
-  const isLocked = Boolean(detail?.article.lock);
-  useEffect(() => {
-    const timer = isLocked ? setInterval((isUsual ? usual : other).again, LOCK_ASKED_EVERY_MS) : undefined;
-    return () => clearInterval(timer);
-  }, [isLocked, isUsual]);
+  const { answer: detail, error } = useArticle(number, chosen);
   if (!detail) return <Sheet>{error ? <Vacant title={t("knowGone")} hint={error}><Button href={withFilters()}>{t("knowBack")}</Button></Vacant> : <Spin />}</Sheet>;
 
   const { article, revision, revisions, steps } = detail;
@@ -145,14 +135,14 @@ export function Article({ number, libraries, coming, worksOn }: { number: number
           <span className="row small">
             <State state={revision.state} />
             <span className="soft">
-              {t("knowRevision", { revision: revision.revision })} · {names(...revision.writers)} · <When at={revision.published_at ?? revision.at} />
-              {revision.approver && ` · ${t("knowApprovedBy", { who: names(revision.approver) })}`}
+              {t("knowRevision", { revision: revision.revision })} · {revision.writers.map((id) => name("person", id)).join(", ")} · <When at={revision.published_at ?? revision.at} />
+              {revision.approver && ` · ${t("knowApprovedBy", { who: name("person", revision.approver) })}`}
             </span>
-            {article.lock && <Mark tone="writes">{t("knowLocked", { who: names(article.lock.by) })}</Mark>}
+            {article.lock && <Mark tone="writes">{t("knowLocked", { who: name("person", article.lock.by) })}</Mark>}
             {link(article.working, "knowShowWorking")}{link(article.published, "knowShowPublished")}
           </span>
         </header>
-        {returned && <p className="order-said">{names(returned.by ?? "")}{t("colon")}{returned.text}</p>}
+        {returned && <p className="order-said">{name("person", returned.by)}{t("colon")}{returned.text}</p>}
         <Verbs detail={detail} libraries={libraries} done={() => choose("working")} />
         {revisions.length > 0 && <TabBar label={t("knowShow")} value={view} onChange={setView} tabs={optionsOf<View>(views, t)} />}
         <div className="stack" style={view === "text" ? {} : { display: "none" }}>

@@ -1,21 +1,17 @@
-// Questions about knowledge that are asked again when an article changes, what the call tells them, and what readers did.
+// Searching and reading articles, what the call tells them, and what readers did.
 
 import { useEffect, useRef, useState } from "react";
 import type { Http } from "tandem-client";
 
-import type { Api } from "../api";
+import { Refused, type Api } from "../api";
 import { useDesk, useText } from "../context";
 import { customerOf, type Call } from "../floor";
-import { newId, useAsked } from "../orders/asking";
-import type { Page } from "../records";
-import { Shown } from "../shown";
+import { useRead } from "../read";
+import type { Takes } from "../routes";
+import { useAfterPause } from "../typing";
 
-export const ARTICLES = "/api/v1/articles";
-export const KNOWLEDGE = "/api/v1/knowledge";
-export const LIBRARIES = "/api/v1/libraries";
-
-/** However much happens, a page asks once in this time. */
-const CALM_MS = 250;
+/** The lock of a closed browser ends without a write. */
+const LOCK_ASKED_EVERY_MS = 20_000;
 /** After the last key, until the node is asked. */
 const TYPING_MS = 80;
 /** A question that stood for so long was meant, and not only on its way to another. */
@@ -23,9 +19,6 @@ const MEANT_MS = 1_500;
 
 /** Variables of every flow, which say nothing of the matter. */
 const KNOWN = /^(caller_|called_|queue|(agent|cut_off_from|dialogue|heard|announced|bot_language|bot_status)$)/;
-
-/** Counts what this desk has changed: readers get no news, not even of their own deeds. */
-const deeds = new Shown(0);
 
 /** An address on the knowledge page that keeps the list's search and filters. */
 export function withFilters(what?: number | string): string {
@@ -36,38 +29,22 @@ export function withFilters(what?: number | string): string {
 
 export const show = (what?: number | string) => (location.hash = withFilters(what));
 
-export function queryOf(values: Record<string, string | number | boolean | null | undefined>): string {
-  return `${new URLSearchParams(Object.entries(values).flatMap(([key, value]) => (value ? [[key, String(value)]] : [])))}`;
+/** The published revision of an article, or the one that is `chosen`. */
+export function useArticle(article: number, chosen: number | "working" | undefined) {
+  const [isLocked, setLocked] = useState(false);
+  const options = { everyMs: isLocked ? LOCK_ASKED_EVERY_MS : undefined };
+  const usual = useRead("GET /articles/{article}", { path: { article } }, options);
+  if (isLocked !== Boolean(usual.answer?.article.lock)) setLocked(!isLocked);
+  const revision = chosen === "working" ? usual.answer?.article.working : chosen;
+  const isOther = revision && usual.answer && revision !== usual.answer.revision.revision;
+  const other = useRead("GET /articles/{article}", isOther ? { path: { article }, query: { revision } } : undefined, options);
+  return isOther ? other : usual;
 }
 
-/** What a path answers; asked again when an article changes. */
-export function useKnown<T>(path: string | undefined): ReturnType<typeof useAsked<T>> {
-  const { changes } = useDesk();
-  const asked = useAsked<T>(path, NaN);
-  useEffect(() => {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const soon = () => (timer ??= setTimeout(() => ((timer = undefined), asked.again()), CALM_MS));
-    const stops = [deeds.listen(() => path && asked.again()), changes.listen(() => path && changes.get().some(({ subject }) => subject === "article") && soon())];
-    return () => (clearTimeout(timer), stops.forEach((stop) => stop()));
-  }, [changes, path]);
-  return asked;
-}
-
-export const useLibraries = () => useKnown<Http.LibraryView[]>(LIBRARIES).answer;
-
-/** Does something once, whichever node answers. */
-export async function enters(api: Api, path: string, json: unknown, method = "POST"): Promise<Http.KnowledgeResult> {
-  try {
-    return await api.ask(`${path}?command=${newId()}`, { method, json });
-  } finally {
-    changed();
-  }
-}
-
-export const changed = () => deeds.set(deeds.get() + 1);
+export const isOvertaken = (error: unknown) => error instanceof Refused && ["article-changed", "article-locked"].includes(error.body.reason?.code ?? "");
 
 /** For the figures. Nobody waits for it, or is told that it failed. */
-export const notes = (api: Api, json: Http.KnowledgeNote) => void api.ask(`${KNOWLEDGE}/notes`, { method: "POST", json }).catch(() => undefined);
+export const notes = (api: Api, json: Http.KnowledgeNote) => void api.call("POST /knowledge/notes", { json }, { isQuiet: true }).catch(() => undefined);
 
 export type Occasion = Pick<Http.KnowledgeNote, "queue" | "caller" | "answers">;
 
@@ -79,17 +56,16 @@ export function occasionOf(call: Call | undefined): Occasion {
   return { queue: call.queue ?? null, caller: number === "anonymous" ? null : number, answers: answers.slice(0, 10).map((pair) => pair.join("=")).join("\n") };
 }
 
+type Sought = NonNullable<Takes<"GET /articles">["query"]>;
+
 /** Articles for what is being typed. The last list stays until the next is there; a question that led nowhere is noted. */
-export function useSearch(typed: string, more: Parameters<typeof queryOf>[0], isOn = true) {
+export function useSearch(typed: string, more: { [Name in keyof Sought]?: Sought[Name] | undefined }, isOn = true) {
   const { api } = useDesk();
   const { language } = useText();
   const text = typed.trim();
-  const [q, setQ] = useState(text);
-  useEffect(() => {
-    const timer = setTimeout(() => setQ(text), TYPING_MS);
-    return () => clearTimeout(timer);
-  }, [text]);
-  const { answer, error } = useKnown<Page<Http.ArticleItem>>(isOn ? `${ARTICLES}?${queryOf({ ...more, q, prefers: language })}` : undefined);
+  const q = useAfterPause(text, TYPING_MS);
+  const query = Object.fromEntries(Object.entries({ ...more, q, prefers: language }).filter(([, value]) => value));
+  const { answer, error } = useRead("GET /articles", isOn ? { query } : undefined);
   const last = useRef(answer);
   if (answer || error || !isOn) last.current = answer;
 

@@ -63,7 +63,7 @@ function Source({ ref, value, onChange, files, attach }: BodyProps): ReactNode {
         }}
       />
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, and must do so by keyboard. */}
-      <section className="know-preview" aria-label={t("knowPreview")} tabIndex={0}>
+      <section className="know-preview" aria-label={t("preview")} tabIndex={0}>
         <Markdown text={preview} files={files} />
       </section>
     </div>

@@ -6,10 +6,12 @@ import { useMemo, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText, type Text } from "../context";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { Mark, When } from "../parts";
-import { ARTICLES, useKnown } from "./asking";
-import { State, useNames } from "./parts";
+import { useRead } from "../read";
+import { VisibleRows } from "../visible-rows";
+import { State } from "./parts";
 import { STEPS } from "./words";
 
 /** How long two texts are compared, before all of one is shown against all of the other. */
@@ -47,7 +49,7 @@ export function Compare({ detail: { article, revision: { revision }, revisions, 
   const { t } = useText();
   const others = revisions.map((of) => of.revision).filter((of) => of !== revision);
   const [other, setOther] = useState(others.find((of) => of === article.published) ?? others.findLast((of) => of < revision) ?? others[0]!);
-  const { answer, error } = useKnown<Http.ArticleDetail>(`${ARTICLES}/${article.number}?revision=${other}`);
+  const { answer, error } = useRead("GET /articles/{article}", { path: { article: article.number }, query: { revision: other } });
   const [before, after] = other < revision ? [answer?.content, content] : [content, answer?.content];
   return (
     <>
@@ -63,15 +65,15 @@ export function Compare({ detail: { article, revision: { revision }, revisions, 
 
 export function History({ detail: { revisions, steps }, choose }: { detail: Http.ArticleDetail; choose: (revision: number) => void }) {
   const { t } = useText();
-  const names = useNames();
+  const name = useNames();
   return revisions.toReversed().map(({ revision, state }) => (
     <div key={revision}>
       <div className="row"><Button size="small" onClick={() => choose(revision)}>{t("knowRevision", { revision })}</Button><State state={state} /></div>
       <ul className="order-steps">
         {steps.filter((step) => step.revision === revision).map(({ at, by, what, text }, place) => (
           <li key={place}>
-            <b>{STEPS[what] ? t(STEPS[what]) : what}</b> <span className="soft small">{by && names(by)} <When at={at} /></span>
-            {text && <p>{what === "restore" ? t("knowRevision", { revision: text }) : text}</p>}
+            <b>{STEPS[what] ? t(STEPS[what]) : what}</b> <span className="soft small">{name("person", by)} <When at={at} /></span>
+            {text && <p>{what === "restore" ? t("knowRevision", { revision: text }) : what === "take-over" ? name("person", text) : text}</p>}
           </li>
         ))}
       </ul>
@@ -81,8 +83,8 @@ export function History({ detail: { revisions, steps }, choose }: { detail: Http
 
 export function Readers({ article }: { article: Http.Article }) {
   const { t } = useText();
-  const names = useNames();
-  const { answer = [], error } = useKnown<Http.ArticleReader[]>(`${ARTICLES}/${article.number}/readers`);
+  const name = useNames();
+  const { answer = [], error } = useRead("GET /articles/{article}/readers", { path: { article: article.number } });
   const mustConfirm = article.place.kind === "announcement";
   const has = (reader: Http.ArticleReader) => (mustConfirm ? reader.has_confirmed : reader.revision === article.published);
   return (
@@ -90,15 +92,13 @@ export function Readers({ article }: { article: Http.Article }) {
       <Wrong error={error} />
       <span>{t("knowReadBy", { count: answer.filter(has).length, all: answer.length })}</span>
       <table className="list">
-        <tbody>
-          {answer.toSorted((one, other) => Number(has(one)) - Number(has(other))).map((reader) => (
-            <tr key={reader.person}>
-              <th>{names(reader.person)}</th>
-              <td><Mark tone={has(reader) ? "free" : "held"}>{t(has(reader) ? "knowHasRead" : "knowUnread")}</Mark></td>
-              <td className="soft">{reader.at && <>{t("knowRevision", { revision: reader.revision ?? "" })} · <When at={reader.at} /></>}</td>
-            </tr>
-          ))}
-        </tbody>
+        <VisibleRows items={answer.toSorted((one, other) => Number(has(one)) - Number(has(other)))} row={(reader) => (
+          <tr key={reader.person}>
+            <th>{name("person", reader.person)}</th>
+            <td><Mark tone={has(reader) ? "free" : "held"}>{t(has(reader) ? "knowHasRead" : "knowUnread")}</Mark></td>
+            <td className="soft">{reader.at && <>{t("knowRevision", { revision: reader.revision ?? "" })} · <When at={reader.at} /></>}</td>
+          </tr>
+        )} />
       </table>
     </>
   );

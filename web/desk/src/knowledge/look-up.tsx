@@ -7,7 +7,8 @@ import { useText } from "../context";
 import { type Call } from "../floor";
 import { Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
-import { occasionOf, useLibraries, useSearch } from "./asking";
+import { useRead } from "../read";
+import { occasionOf, useSearch } from "./asking";
 import { Finder } from "./parts";
 import { Reading } from "./reading";
 
@@ -16,7 +17,7 @@ function LookUp({ call }: { call: Call }) {
   const [shown, setShown] = useState<{ number: number; question?: string | undefined }>();
   const box = useRef<InputRef>(null);
   const occasion = occasionOf(call);
-  const { page, error, found, isCurrent } = useSearch(typed, { ...occasion, limit: 5 }, Boolean(typed.trim() || occasion.queue || occasion.caller));
+  const { page, error, found, isCurrent } = useSearch(typed, { ...occasion, limit: typed ? 5 : 3 }, Boolean(typed.trim() || occasion.queue || occasion.caller));
   // Beside the call there is room for the list or for the article.
   const items = shown ? [] : page?.items;
   return (
@@ -39,6 +40,6 @@ function LookUp({ call }: { call: Call }) {
 /** Takes no room in a centre without articles. */
 export function BesideTheCall({ call }: { call: Call }) {
   const { t } = useText();
-  const hasAny = useLibraries()?.some(({ folders }) => folders.length > 0);
+  const hasAny = useRead("GET /libraries", {}).answer?.some(({ folders }) => folders.length > 0);
   return hasAny ? <Sheet data-testid="knowledge" title={t("knowledge")}><LookUp call={call} /></Sheet> : null;
 }

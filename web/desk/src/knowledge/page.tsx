@@ -10,10 +10,11 @@ import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Wrong } from "../orders/parts";
 import { Head, Sheet, Vacant } from "../parts";
+import { useRead } from "../read";
 import { roleIn } from "../rights";
 import { TabBar } from "../tab-bar";
 import { Article } from "./article";
-import { ARTICLES, enters, LIBRARIES, queryOf, show, useKnown, useSearch, withFilters } from "./asking";
+import { show, useSearch, withFilters } from "./asking";
 import { DocumentWarnings, type WarnedFile } from "./document-warnings";
 import { Editor, NewArticle, readDocument } from "./editor";
 import { Libraries } from "./libraries";
@@ -24,12 +25,12 @@ import { KINDS, languageName, optionsOf, TRAYS } from "./words";
 
 const ROWS = 50;
 
-type List = Shelf & { tray?: Http.ArticleTray | undefined; tag?: string | undefined; after?: string | undefined };
+type List = Shelf & { tray?: Http.ArticleTray | undefined; tag?: string | undefined; after?: number | undefined };
 
 /** The list that an address asks for. */
 function listIn({ list = "", library, folder, kind = "", language, tag, after }: Filters): List {
   const tray = list !== "published" && Object.hasOwn(TRAYS, list) ? (list as Http.ArticleTray) : undefined;
-  return { tray, library: Number(library) || undefined, folder, kind: Object.hasOwn(KINDS, kind) ? (kind as Http.ArticleKind) : undefined, language, tag, after };
+  return { tray, library: Number(library) || undefined, folder, kind: Object.hasOwn(KINDS, kind) ? (kind as Http.ArticleKind) : undefined, language, tag, after: Number(after) || undefined };
 }
 
 /** Each file becomes a draft. One that cannot be read is named, and the others go on. */
@@ -44,7 +45,7 @@ function useImport(place: Http.ArticlePlace) {
       try {
         const { warnings, ...content } = await readDocument(api, file);
         const language = /\p{Script=Han}/u.test(content.body ?? "") ? "zh" : "en";
-        const { number } = await enters(api, ARTICLES, { place: { ...place, language }, content });
+        const { number } = await api.call("POST /articles", { json: { place: { ...place, language }, content } });
         drafts = [...drafts, { number, file: file.name, warnings }];
         if (location.hash.startsWith("#/knowledge") && done === files.length - 1) show(`${number}/work`);
       } catch (error) {
@@ -59,7 +60,7 @@ function useImport(place: Http.ArticlePlace) {
 export default function KnowledgePage() {
   const { person } = useDesk();
   const { t, language } = useText();
-  const { answer: libraries, error } = useKnown<Http.LibraryView[]>(LIBRARIES);
+  const { answer: libraries, error } = useRead("GET /libraries", {});
   const [first = "", second] = usePathParts();
   const number = /^\d+$/.test(first) ? Number(first) : undefined;
   const [filters, filter] = useFilters();
@@ -68,8 +69,8 @@ export default function KnowledgePage() {
   const coming = useRef<{ number: number; question: string | null }>(undefined);
   useEffect(() => {
     // Links name a list or a tag in the path.
-    if (first === "tag" || Object.hasOwn(TRAYS, first)) void navigate(`/knowledge?${queryOf(first === "tag" ? { tag: second } : { list: first })}`, { replace: true });
-    else if (second === "work" && !list.tray) void navigate(`/knowledge/${first}/work?${queryOf({ list: "mine", view: filters["view"] })}`, { replace: true });
+    if (first === "tag" || Object.hasOwn(TRAYS, first)) void navigate(`/knowledge?${new URLSearchParams(first === "tag" ? { tag: second ?? "" } : { list: first })}`, { replace: true });
+    else if (second === "work" && !list.tray) void navigate(`/knowledge/${first}/work?list=mine${filters["view"] ? `&view=${encodeURIComponent(filters["view"])}` : ""}`, { replace: true });
   }, [first, second]);
   const found = useSearch(typed, { ...list, limit: ROWS });
   const usable = libraries?.filter(({ writes }) => writes || first === "share") ?? [];

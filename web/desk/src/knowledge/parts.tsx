@@ -6,24 +6,15 @@ import { App, Button, Input, Radio, type InputRef } from "antd";
 import { useEffect, useId, useState, type KeyboardEvent, type ReactNode, type Ref } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { useShown } from "../desk";
-import { nameIn } from "../house";
-import { useDraft, useWork } from "../orders/asking";
-import { Form, Wrong } from "../orders/parts";
+import { useText } from "../context";
+import { FormNotice, useForm } from "../form";
+import { Form } from "../orders/parts";
 import { Mark } from "../parts";
-import { enters, KNOWLEDGE } from "./asking";
 import { KINDS, optionsOf, STATES, TOPICS } from "./words";
 
 export function State({ state }: { state: Http.ArticleState }) {
   const [word, tone] = STATES[state];
   return <Mark tone={tone}>{useText().t(word)}</Mark>;
-}
-
-/** What people are called, by their log-ins. */
-export function useNames(): (...ids: string[]) => string {
-  const house = useShown(useDesk().directory.house);
-  return (...ids) => ids.map((id) => nameIn(house, id)).join(", ");
 }
 
 /** A text in which the words of a question stand out: Chinese by its pairs of characters. */
@@ -98,26 +89,23 @@ export function Finder({ typed, type, items = [], isCurrent, open, shown, box, c
 
 /** About an article, or about anything. */
 export function Suggest({ article, close }: { article?: number; close: () => void }) {
-  const { api } = useDesk();
   const { t } = useText();
   const { message } = App.useApp();
-  const { isBusy, error, does } = useWork();
-  const [kept, keep] = useDraft<Http.KnowledgeSuggestion>(`suggestion.${article}`);
-  const said = kept ?? { topic: article ? "wrong" : "process", article: article ?? null, text: "" };
-  const send = () => does(async () => {
-    await enters(api, `${KNOWLEDGE}/feedback`, said);
+  const form = useForm<Http.KnowledgeSuggestion>({ name: `suggestion.${article}`, saved: { topic: article ? "wrong" : "process", article: article ?? null, text: "" } });
+  const said = form.value;
+  const send = () => form.submit(async (json, call) => {
+    await call("POST /knowledge/feedback", { json });
     void message.success(t("knowSuggestionSent"));
-    keep(undefined);
     close();
   });
   return (
     <Form send={send}>
-      <Radio.Group aria-label={t("knowTopic")} value={said.topic} options={optionsOf(TOPICS, t).slice(article ? 0 : 1)} onChange={(event) => keep({ ...said, topic: event.target.value as Http.KnowledgeTopic })} />
-      <Input.TextArea autoFocus required rows={3} maxLength={5_000} aria-label={t("knowSuggestionText")} placeholder={t("knowSuggestionText")} value={said.text} onChange={(event) => keep({ ...said, text: event.target.value })} />
-      <Wrong error={error} />
+      <Radio.Group aria-label={t("knowTopic")} value={said.topic} options={optionsOf(TOPICS, t).slice(article ? 0 : 1)} onChange={(event) => form.change({ topic: event.target.value as Http.KnowledgeTopic })} />
+      <Input.TextArea autoFocus required rows={3} maxLength={5_000} aria-label={t("knowSuggestionText")} placeholder={t("knowSuggestionText")} value={said.text} onChange={(event) => form.change({ text: event.target.value })} />
+      <FormNotice form={form} />
       <div className="row">
-        <Button type="primary" htmlType="submit" loading={isBusy}>{t("knowSend")}</Button>
-        <Button onClick={() => (keep(undefined), close())}>{t("cancel")}</Button>
+        <Button type="primary" htmlType="submit" loading={form.isBusy}>{t("knowSend")}</Button>
+        <Button onClick={() => (form.discard(), close())}>{t("cancel")}</Button>
       </div>
     </Form>
   );

@@ -5,11 +5,12 @@ import { useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
-import { useWork } from "../orders/asking";
 import { Attached, Wrong } from "../orders/parts";
 import { When } from "../parts";
 import { copy } from "../plain-http";
-import { ARTICLES, enters, KNOWLEDGE, notes, useKnown, type Occasion } from "./asking";
+import { useRead } from "../read";
+import { useWrite } from "../write";
+import { notes, type Occasion } from "./asking";
 import { Markdown } from "./markdown";
 import { Suggest } from "./parts";
 import { languageName } from "./words";
@@ -21,14 +22,14 @@ export function Body({ detail, coming, open }: { detail: Http.ArticleDetail; com
   const { api } = useDesk();
   const { t } = useText();
   const { message } = App.useApp();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, run } = useWrite();
   const [said, setSaid] = useState<Http.KnowledgeDeed>();
   const [suggests, setSuggests] = useState(false);
   const { article: { number, published, place }, revision: { revision }, content: { body = "", files = [], tags = [], until } } = detail;
   const [of, isPublished] = [{ article: number, revision }, published === revision];
   useEffect(() => void (isPublished && notes(api, { what: "opened", ...of, ...coming })), [number, isPublished && revision]);
   const says = (what: Http.KnowledgeDeed) => (notes(api, { what, ...of }), setSaid(what));
-  const path = (hash: string) => `${ARTICLES}/${number}/files/${hash}`;
+  const file = (hash: string) => ({ path: { article: number, hash } });
   return (
     <>
       {(tags.length > 0 || until || detail.translations.length > 0) && (
@@ -38,11 +39,11 @@ export function Body({ detail, coming, open }: { detail: Http.ArticleDetail; com
           {detail.translations.map((other) => <Button key={other.number} size="small" onClick={() => open(other.number)}>{languageName(other.place.language)}</Button>)}
         </div>
       )}
-      <div lang={place.language}><Markdown text={body} files={(hash) => api.file(path(hash))} /></div>
-      {files.filter(({ hash }) => !body.includes(`](file:${hash})`)).map(({ hash, name }) => <Attached key={hash} path={path(hash)} name={name} />)}
+      <div lang={place.language}><Markdown text={body} files={(hash) => api.download("GET /articles/{article}/files/{hash}", file(hash))} /></div>
+      {files.filter(({ hash }) => !body.includes(`](file:${hash})`)).map(({ hash, name }) => <Attached key={hash} route="GET /articles/{article}/files/{hash}" input={file(hash)} name={name} />)}
       {isPublished && (
         <div className="row know-foot">
-          {detail.is_unread && <Button type="primary" loading={isBusy} onClick={() => does(() => enters(api, `${KNOWLEDGE}/notes`, { what: "confirmed", ...of }))}>{t("knowConfirm")}</Button>}
+          {detail.is_unread && <Button type="primary" loading={isBusy} onClick={() => run((call) => call("POST /knowledge/notes", { json: { what: "confirmed", ...of } }))}>{t("knowConfirm")}</Button>}
           <Button size="small" onClick={() => copy(detail.plain) && (notes(api, { what: "sent", ...of }), void message.success(t("knowCopied")))}>{t("copy")}</Button>
           {said ? <span role="status" className="soft small">{t("knowThanks")}</span> : (
             <>
@@ -53,7 +54,6 @@ export function Body({ detail, coming, open }: { detail: Http.ArticleDetail; com
           <Button size="small" aria-expanded={suggests} onClick={() => setSuggests(!suggests)}>{t("knowCorrect")}</Button>
         </div>
       )}
-      <Wrong error={error} />
       {suggests && <Suggest article={number} close={() => setSuggests(false)} />}
     </>
   );
@@ -62,7 +62,7 @@ export function Body({ detail, coming, open }: { detail: Http.ArticleDetail; com
 /** An article away from its page. */
 export function Reading({ number, coming, open, close }: { number: number; coming: Coming; open: (number: number) => void; close?: () => void }) {
   const { t } = useText();
-  const { answer, error } = useKnown<Http.ArticleDetail>(`${ARTICLES}/${number}`);
+  const { answer, error } = useRead("GET /articles/{article}", { path: { article: number } });
   if (!answer) return error ? <Wrong error={error} /> : <Spin />;
   return (
     <article className="know-reading" data-testid="reading">

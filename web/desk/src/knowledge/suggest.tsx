@@ -4,16 +4,16 @@
 
 import { Button } from "antd";
 import { useEffect, useState } from "react";
-import type { Http } from "tandem-client";
 
 import { useText } from "../context";
 import { Wrong } from "../orders/parts";
-import { KNOWLEDGE, queryOf, useKnown, useSearch } from "./asking";
+import { useRead } from "../read";
+import { useSearch } from "./asking";
 import { Finder } from "./parts";
 
 function Offer({ article, onSend }: { article: number; onSend(text: string, article: number): void }) {
   const { t } = useText();
-  const { answer, error } = useKnown<Http.BotAnswer>(`${KNOWLEDGE}/answers/${article}`);
+  const { answer, error } = useRead("GET /knowledge/answers/{article}", { path: { article } });
   if (!answer) return <Wrong error={error} />;
   return (
     <div className="know-offer">
@@ -31,7 +31,7 @@ export function Suggestions({ question, onSend }: { question: string; onSend(tex
   const [typed, type] = useState("");
   const [chosen, choose] = useState<number>();
   const q = [...question.trim()].slice(0, 300).join("");
-  const { answer } = useKnown<Http.BotCandidate[]>(q ? `${KNOWLEDGE}/candidates?${queryOf({ q, language: /\p{Script=Han}/u.test(q) ? "zh" : "en" })}` : undefined);
+  const { answer } = useRead("GET /knowledge/candidates", q ? { query: { q, language: /\p{Script=Han}/u.test(q) ? "zh" : "en" } } : undefined);
   const { page, error, found, isCurrent } = useSearch(typed, { public: true, limit: 5 }, typed.trim() !== "");
   useEffect(() => choose(undefined), [q]);
   const offered = new Set([...(chosen ? [chosen] : []), ...(typed.trim() ? [] : (answer ?? [])).map(({ article }) => article)]);

@@ -4,10 +4,9 @@ import { Button, Input } from "antd";
 import { useState } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { useWork } from "../orders/asking";
+import { useText } from "../context";
 import { Form, Wrong } from "../orders/parts";
-import { enters, KNOWLEDGE } from "./asking";
+import { useWrite } from "../write";
 import { libraryName } from "./words";
 
 export interface Shelf {
@@ -20,14 +19,13 @@ export interface Shelf {
 const isWithin = (folder: string, above: string) => !above || folder === above || folder.startsWith(`${above}/`);
 
 function Rename({ library, from, done }: { library: number; from: string; done: (folder: string) => void }) {
-  const { api } = useDesk();
   const { t } = useText();
   const [to, setTo] = useState(from);
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   return (
     <details className="small">
       <summary>{t("knowRename")}</summary>
-      <Form send={() => does(() => enters(api, `${KNOWLEDGE}/moves`, { library, from, to }).then(() => done(to.split("/").map((of) => of.trim()).filter(Boolean).join("/"))))}>
+      <Form send={() => run((call) => call("POST /knowledge/moves", { json: { library, from, to } }).then(() => done(to.split("/").map((of) => of.trim()).filter(Boolean).join("/"))))}>
         <Input aria-label={t("knowFolder")} value={to} onChange={(event) => setTo(event.target.value)} />
         <Wrong error={error} />
         <Button htmlType="submit" loading={isBusy}>{t("save")}</Button>

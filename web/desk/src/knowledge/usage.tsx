@@ -7,40 +7,41 @@ import type { Http } from "tandem-client";
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
 import { DateRange } from "../date-range";
-import { useDraft, useWork } from "../orders/asking";
+import { FormNotice, useForm } from "../form";
+import { useNames } from "../names";
 import { Form, Wrong } from "../orders/parts";
 import { Figure, Mark, Sheet, Vacant, When } from "../parts";
-import type { Page } from "../records";
+import { useRead } from "../read";
 import { roleIn } from "../rights";
 import type { Key } from "../text";
-import { enters, KNOWLEDGE, queryOf, useKnown } from "./asking";
-import { Suggest, useNames } from "./parts";
+import { useWrite } from "../write";
+import { Suggest } from "./parts";
 import { TOPICS } from "./words";
 
 const COUNTS = { opened: "knowOpened", chosen: "knowChosen", sent: "knowSent", helped: "knowHelped", unhelpful: "knowUnhelpful", wrong: "knowWrong" } as const;
 const ASKED = { asked: "knowAsked", of_bot: "knowOfBot", missed: "knowMissed" } as const;
 
 function Suggestion({ one: { number, suggestion, title, by, at, answer, answered_by } }: { one: Http.KnowledgeFeedback }) {
-  const { api, person } = useDesk();
+  const { person } = useDesk();
   const { t } = useText();
-  const names = useNames();
-  const [draft, keep] = useDraft<{ text: string }>(`answer.${number}`);
-  const { isBusy, error, does } = useWork();
+  const name = useNames();
+  const form = useForm({ name: `suggestion.answer.${number}`, saved: "", save: (text, call) => call("POST /knowledge/feedback/{number}", { path: { number }, json: { text } }) });
+  const [isOpen, setOpen] = useState(form.isDirty);
   return (
     <li className="know-finder">
       <span className="row">
         <Mark tone={answer ? "free" : "rings"}>{t(TOPICS[suggestion.topic])}</Mark>
         {title && <a href={`#/knowledge/${suggestion.article}`}>{title}</a>}
-        <span className="soft small">{names(by)} · <When at={at} /></span>
+        <span className="soft small">{name("person", by)} · <When at={at} /></span>
       </span>
       <span className="know-said">{suggestion.text}</span>
-      {answer ? <p className="order-said">{names(answered_by ?? "")}{t("colon")}{answer}</p> : draft ? (
-        <Form send={() => does(() => enters(api, `${KNOWLEDGE}/feedback/${number}`, draft).then(() => keep(undefined)))}>
-          <Input.TextArea autoFocus required rows={2} maxLength={5_000} aria-label={t("knowAnswer")} value={draft.text} onChange={(event) => keep({ text: event.target.value })} />
-          <Wrong error={error} />
-          <div className="row"><Button type="primary" htmlType="submit" loading={isBusy}>{t("knowSend")}</Button><Button onClick={() => keep(undefined)}>{t("cancel")}</Button></div>
+      {answer ? <p className="order-said">{name("person", answered_by)}{t("colon")}{answer}</p> : isOpen ? (
+        <Form send={form.submit}>
+          <Input.TextArea autoFocus required rows={2} maxLength={5_000} aria-label={t("knowAnswer")} value={form.value} onChange={(event) => form.set(event.target.value)} />
+          <FormNotice form={form} />
+          <div className="row"><Button type="primary" htmlType="submit" loading={form.isBusy}>{t("knowSend")}</Button><Button onClick={() => (form.discard(), setOpen(false))}>{t("cancel")}</Button></div>
         </Form>
-      ) : (by !== person.agent || ["supervisor", "administrator"].includes(roleIn(person, "knowledge"))) && <div><Button size="small" onClick={() => keep({ text: "" })}>{t("knowAnswer")}</Button></div>}
+      ) : (by !== person.agent || ["supervisor", "administrator"].includes(roleIn(person, "knowledge"))) && <div><Button size="small" onClick={() => setOpen(true)}>{t("knowAnswer")}</Button></div>}
     </li>
   );
 }
@@ -50,7 +51,7 @@ export function Feedback() {
   const [{ unanswered, after }, filter] = useFilters();
   const open = Boolean(unanswered);
   const [suggests, setSuggests] = useState(false);
-  const { answer, error } = useKnown<Page<Http.KnowledgeFeedback>>(`${KNOWLEDGE}/feedback?${queryOf({ open, after, limit: 50 })}`);
+  const { answer, error } = useRead("GET /knowledge/feedback", { query: { open, after: Number(after) || null, limit: 50 } });
   const which = <Segmented aria-label={t("knowShow")} value={Number(open)} onChange={(open) => filter({ unanswered: open ? "1" : undefined, after: undefined })} options={[{ value: 0, label: t("knowAll") }, { value: 1, label: t("knowUnanswered") }]} />;
   return (
     <Sheet data-testid="feedback" title={t("knowFeedback")} extra={<>{which}<Button onClick={() => setSuggests(true)}>{t("knowSuggest")}</Button></>}>
@@ -64,13 +65,12 @@ export function Feedback() {
 }
 
 export function Phrasings() {
-  const { api } = useDesk();
   const { t } = useText();
-  const { answer, error } = useKnown<Http.BotProposal[]>(`${KNOWLEDGE}/phrasings`);
-  const work = useWork();
+  const { answer, error } = useRead("GET /knowledge/phrasings", {});
+  const { run } = useWrite();
   const [typed, type] = useState("");
-  const tried = useKnown<Http.BotCandidate[]>(typed.trim() ? `${KNOWLEDGE}/candidates?${queryOf({ q: typed })}` : undefined).answer;
-  const judge = ({ article, text }: Http.BotProposal, approved: boolean) => work.does(() => enters(api, `${KNOWLEDGE}/phrasings`, { article, text, approved }));
+  const tried = useRead("GET /knowledge/candidates", typed.trim() ? { query: { q: typed } } : undefined).answer;
+  const judge = ({ article, text }: Http.BotProposal, approved: boolean) => run((call) => call("POST /knowledge/phrasings", { json: { article, text, approved } }));
   return (
     <div className="know-two">
       <Sheet title={t("knowTry")}>
@@ -81,7 +81,7 @@ export function Phrasings() {
         </ul>
       </Sheet>
       <Sheet data-testid="phrasings" title={t("knowProposals")}>
-        <Wrong error={error ?? work.error} />
+        <Wrong error={error} />
         {answer?.length === 0 && <Vacant title={t("vacant")} hint={t("knowProposalsHint")} />}
         <ul className="know-rows">
           {answer?.map((one) => (
@@ -122,7 +122,7 @@ export function Figures() {
   const { t } = useText();
   const [filters, filter] = useFilters();
   const days = [7, 90].find((days) => days === Number(filters["days"])) ?? 30;
-  const { answer, error } = useKnown<Http.KnowledgeFigures>(`/api/v1/reports/knowledge?days=${days}`);
+  const { answer, error } = useRead("GET /reports/knowledge", { query: { days } });
   const period = <DateRange value={days} onChange={(days) => filter({ days: String(days) })} options={[7, 30, 90].map((value) => ({ value, label: t("lastDays", { count: value }) }))} />;
   return (
     <div className="stack" data-testid="figures">

@@ -4,9 +4,8 @@
 import { useEffect, useMemo, useReducer } from "react";
 import type { Http } from "tandem-client";
 
+import { codeOf } from "../api";
 import { useDesk } from "../context";
-import { codeOf } from "../orders/asking";
-import { act } from "./asking";
 
 /** How often a text is sent while it is typed, and how soon what was not acknowledged is sent again. */
 const PAUSE_MS = 1_000;
@@ -41,7 +40,8 @@ export function useAnswers({ sitting, questions }: Http.SittingPaper): Answers {
       for (const place of state.unsent) {
         const answer = given.get(place)!;
         try {
-          await act(api, { do: "answer", sitting: sitting.number, place, answer });
+          // Quiet, because its `order` makes it safe to repeat, and this loop repeats it.
+          await api.call("POST /learning", { json: { do: "answer", sitting: sitting.number, place, answer } }, { isQuiet: true });
         } catch (error) {
           if (!["wrong-state", "bad-request", "not-found", "conflict"].includes(codeOf(error) ?? "")) throw error;
           state.refusal = error;

@@ -7,22 +7,18 @@ import type { Http } from "tandem-client";
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
 import { ExportButton } from "../export-button";
+import { FormNotice, useForm } from "../form";
 import { ImportButton } from "../imports/button";
 import { useJob } from "../jobs/follow";
-import { useDraft, useWork } from "../orders/asking";
 import { Form, UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
 import { Sheet, Vacant } from "../parts";
+import { useRead } from "../read";
+import type { Takes } from "../routes";
 import { FindArticle } from "./articles";
-import { act, LEARNING, useLearning } from "./asking";
 import { Field, KINDS, letter, Sure, useChoices } from "./parts";
+import type { Kept } from "./things";
 
 const [ROWS, OPTIONS_MAX] = [100, 10];
-
-interface Draft {
-  number?: number;
-  version?: number;
-  it: Http.ExamQuestion;
-}
 
 const hasOptions = (kind: Http.ExamQuestionKind) => kind === "one" || kind === "many";
 
@@ -30,24 +26,24 @@ export function Bank({ bank }: { bank: number }) {
   const { api } = useDesk();
   const { t } = useText();
   const choices = useChoices();
-  const { answer, again, error: unread } = useLearning<Http.ExamQuestions>(`/banks/${bank}`);
-  const [draft, setDraft] = useDraft<Draft>(`question.${bank}`);
+  const { answer, error: unread } = useRead("GET /learning/banks/{bank}", { path: { bank } });
   const { job, run } = useJob();
-  const [{ q: sought = "" }, filter] = useFilters();
+  const [{ q: sought = "", question }, filter] = useFilters();
   const [taken, setTaken] = useState<Http.LearningResult>();
   const all = answer?.items ?? [];
   const found = all.filter(({ it }) => [it.text, ...(it.options ?? [])].join("\n").toLowerCase().includes(sought.trim().toLowerCase())).toReversed();
-  const take = async (path: string, file: File) => {
+  const take = async (input: Takes<"POST /learning/banks/{bank}/import">) => {
     setTaken(undefined);
-    setTaken(await run<Http.LearningResult>(path, file, UPLOAD_WITHIN_MS));
-    again();
+    setTaken(await run("POST /learning/banks/{bank}/import", input, UPLOAD_WITHIN_MS));
   };
-  if (draft) return <Question bank={bank} draft={draft} change={setDraft} close={() => (setDraft(undefined), again())} />;
+  const edit = (question: string | undefined) => filter({ question }, { replace: true });
+  const edited = question === "new" ? { it: { kind: all.at(-1)?.it.kind ?? "one", text: "", points: all.at(-1)?.it.points ?? 1 } } : all.find(({ number }) => String(number) === question);
+  if (edited) return <Question bank={bank} kept={edited} close={() => edit(undefined)} />;
   return (
     <Sheet data-testid="questions" title={t("learnQuestions", { count: all.length })} extra={<>
-      <ExportButton name="questions" formats={["xlsx", "csv"]} file={(format) => api.file(`${LEARNING}/banks/${bank}/export.${format}`)} />
-      <ImportButton label={t("learnImport")} route={`${LEARNING}/banks/${bank}/import`} limitMib={16} run={take} job={job} />
-      <Button autoFocus type="primary" onClick={() => setDraft({ it: { kind: all.at(-1)?.it.kind ?? "one", text: "", points: all.at(-1)?.it.points ?? 1 } })}>{t("learnQuestionNew")}</Button>
+      <ExportButton name="questions" formats={["xlsx", "csv"]} file={(format) => api.download("GET /learning/banks/{bank}/export.{format}", { path: { bank, format } })} />
+      <ImportButton label={t("learnImport")} route="POST /learning/banks/{bank}/import" input={{ path: { bank } }} limitMib={16} run={take} job={job} />
+      <Button autoFocus type="primary" onClick={() => edit("new")}>{t("learnQuestionNew")}</Button>
     </>}>
       <div className="stack">
         {taken && <div role="status">{t("learnImported", { added: taken.added, changed: taken.changed })}</div>}
@@ -57,7 +53,7 @@ export function Bank({ bank }: { bank: number }) {
         <ul className="order-lines">
           {found.slice(0, ROWS).map((kept) => (
             <li key={kept.number}>
-              <button type="button" onClick={() => setDraft(kept)}>
+              <button type="button" onClick={() => edit(String(kept.number))}>
                 <span className="order-short">{kept.it.text}</span>
                 <span className="order-short soft small">{[t(KINDS[kept.it.kind]), t("learnWorth", { points: kept.it.points ?? 1 }), ...choices(kept.it).filter((_, at) => kept.it.right?.includes(at))].join(" · ")}</span>
               </button>
@@ -70,13 +66,11 @@ export function Bank({ bank }: { bank: number }) {
   );
 }
 
-function Question({ bank, draft, change, close }: { bank: number; draft: Draft; change: (draft: Draft) => void; close: () => void }) {
-  const { api } = useDesk();
+function Question({ bank, kept: { number = 0, version, it: saved }, close }: { bank: number; kept: Partial<Kept<Http.ExamQuestion>> & { it: Http.ExamQuestion }; close: () => void }) {
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
-  const { number = null, version = null, it } = draft;
-  const { kind, right = [] } = it;
-  const set = (more: Partial<Http.ExamQuestion>) => change({ ...draft, it: { ...it, ...more } });
+  const form = useForm({ name: `question.${bank}.${number}`, saved });
+  const { value: it, value: { kind, right = [] }, change: set } = form;
+  const act = (json: Http.LearningAct) => form.submit((_, call) => call("POST /learning", { json }).then(close));
   // There is always an empty line for one more; those that stay empty are no options.
   const typed = it.options ?? [];
   const lines = Array.from({ length: Math.min(OPTIONS_MAX, Math.max(4, typed.findLastIndex(Boolean) + 2)) }, (_, at) => typed[at] ?? "");
@@ -85,7 +79,7 @@ function Question({ bank, draft, change, close }: { bank: number; draft: Draft; 
     const question = hasOptions(kind)
       ? { ...it, options: filled.map((at) => lines[at]!), right: right.map((at) => filled.indexOf(at)).filter((at) => at >= 0) }
       : { ...it, options: [], right: kind === "text" ? [] : right };
-    does(() => act(api, { do: "save-question", bank, number, version, question }).then(close));
+    act({ do: "save-question", bank, number: number || null, version: version ?? null, question });
   }
   const Tick = kind === "many" ? Checkbox : Radio;
   const tick = (at: number) => set({ right: kind !== "many" ? [at] : right.includes(at) ? right.filter((of) => of !== at) : [...right, at] });
@@ -107,11 +101,11 @@ function Question({ bank, draft, change, close }: { bank: number; draft: Draft; 
           <Field label={t("learnPoints")}><InputNumber required min={0.5} max={100} step={0.5} value={it.points ?? null} onChange={(points) => set({ points: points ?? undefined })} /></Field>
           <Field label={t("learnArticle")}><FindArticle label={t("learnArticle")} chosen={it.article} choose={(step) => set({ article: step?.article ?? null })} /></Field>
         </div>
-        <Wrong error={error} />
+        <FormNotice form={form} />
         <div className="row">
-          <Button type="primary" htmlType="submit" loading={isBusy}>{t("learnSave")}</Button>
-          <Button onClick={close}>{t("cancel")}</Button>
-          {number && <Sure label={t("remove")} asks={t("learnRemoveSure", { title: it.text.slice(0, 40) })} does={() => does(() => act(api, { do: "remove-question", bank, number }).then(close))} />}
+          <Button type="primary" htmlType="submit" loading={form.isBusy}>{t("learnSave")}</Button>
+          <Button onClick={() => (form.discard(), close())}>{t("cancel")}</Button>
+          {number > 0 && <Sure label={t("remove")} asks={t("learnRemoveSure", { title: it.text.slice(0, 40) })} does={() => act({ do: "remove-question", bank, number })} />}
         </div>
       </Form>
     </Sheet>

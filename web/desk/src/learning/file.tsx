@@ -7,16 +7,16 @@ import type { Http } from "tandem-client";
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
 import { ExportButton } from "../export-button";
-import { useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { Mark, Sheet, Vacant, When } from "../parts";
+import { useRead } from "../read";
 import { workbook } from "../reports/workbook";
 import type { Key } from "../text";
+import { VisibleRows } from "../visible-rows";
+import { useWrite } from "../write";
 import { Article } from "./articles";
-import { act, place, show, useLearning } from "./asking";
+import { place, show } from "./asking";
 import { Certificate, Day, Far, Sittings, Sure } from "./parts";
-
-const ROWS = 200;
 
 const HINDRANCES: Record<Http.TraineeHindrance, Key | undefined> = {
   passed: undefined, marking: "learnUnmarked", "no-attempts": "learnNoAttempts", "not-yet": "learnNotYet", closed: "learnClosed",
@@ -25,10 +25,10 @@ const HINDRANCES: Record<Http.TraineeHindrance, Key | undefined> = {
 export function File({ person }: { person: string }) {
   const { t } = useText();
   const isOwn = useDesk().person.agent === person;
-  const { answer: file, error, again } = useLearning<Http.TraineeFile>(`/trainees/${encodeURIComponent(person)}`);
+  const { answer: file, error } = useRead("GET /learning/trainees/{id}", { path: { id: person } });
   if (!file) return error ? <Wrong error={error} /> : <Spin />;
   const { plans, courses, exams, sittings, certificates } = file;
-  const course = (of: Http.TraineeCourse) => <Course key={of.number} course={of} isOwn={isOwn} changed={again} />;
+  const course = (of: Http.TraineeCourse) => <Course key={of.number} course={of} isOwn={isOwn} />;
   const next = exams.find(({ sitting }) => sitting) ?? exams.find(({ passed, hindrance }) => !passed && !hindrance);
   const exam = (of: Http.TraineeExam) => <Exam key={of.number} of={of} isOwn={isOwn} isNext={of === next} />;
   const others = [
@@ -49,40 +49,38 @@ export function File({ person }: { person: string }) {
         {others.length > 0 && <Sheet title={t("learnForAll")}>{others}</Sheet>}
       </div>
       <div className="stack">
-        {certificates.toReversed().map((of) => <Certificate key={of.sitting} of={of} changed={isOwn ? undefined : again} />)}
+        {certificates.toReversed().map((of) => <Certificate key={of.sitting} of={of} mayRevoke={!isOwn} />)}
         {sittings.length > 0 && <Sheet title={t("learnSittings")}><Sittings all={sittings.toReversed()} heading={t("learnExam")} name={({ title }) => title} /></Sheet>}
       </div>
     </div>
   );
 }
 
-function Course({ course: { number, title, steps }, isOwn, changed }: { course: Http.TraineeCourse; isOwn: boolean; changed: () => void }) {
-  const { api } = useDesk();
+function Course({ course: { number, title, steps }, isOwn }: { course: Http.TraineeCourse; isOwn: boolean }) {
   const { t } = useText();
-  const [error, setError] = useState<unknown>();
-  const read = steps.filter((step) => step.read).length;
+  const { run } = useWrite();
+  const required = steps.filter((step) => !step.is_archived);
+  const read = required.filter((step) => step.read).length;
   const [isOpen] = useState(read < steps.length);
   return (
     <details className="learning-step" open={isOpen}>
-      <summary><b>{title}</b> <span className="soft small">{t("learnReadOf", { read, count: steps.length })}</span></summary>
+      <summary><b>{title}</b> <span className="soft small">{t("learnReadOf", { read, count: required.length })}</span></summary>
       {steps.map((step) => (
         <div key={step.article} className="learning-line">
-          <Article article={step.article} title={step.title} />
+          <Article article={step.article} title={step.title} isArchived={step.is_archived} />
           {step.read ? <span className="row small"><span className="soft"><Day at={step.read} /></span><Mark tone="free">{t("learnIsRead")}</Mark></span>
-            : isOwn && <Button size="small" aria-label={`${t("learnHaveRead")} ${step.title}`} onClick={() => void act(api, { do: "read", course: number, article: step.article }).then(changed).then(setError, setError)}>{t("learnHaveRead")}</Button>}
+            : isOwn && !step.is_archived && <Button size="small" aria-label={`${t("learnHaveRead")} ${step.title}`} onClick={() => run((call) => call("POST /learning", { json: { do: "read", course: number, article: step.article } }))}>{t("learnHaveRead")}</Button>}
         </div>
       ))}
-      <Wrong error={error} />
     </details>
   );
 }
 
 function Exam({ of: { number, exam, passed, attempts_left, sitting, hindrance }, isOwn, isNext }: { of: Http.TraineeExam; isOwn: boolean; isNext: boolean }) {
-  const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, run } = useWrite();
   const why = hindrance && HINDRANCES[hindrance];
-  const start = () => does(async () => show("sitting", await act(api, { do: "start", exam: number })));
+  const start = () => run(async (call) => show("sitting", (await call("POST /learning", { json: { do: "start", exam: number } })).number));
   return (
     <div className="learning-step" data-testid="exam">
       <div className="learning-line">
@@ -102,7 +100,6 @@ function Exam({ of: { number, exam, passed, attempts_left, sitting, hindrance },
             : <Sure isPrimary={isNext} isBusy={isBusy} label={t(passed ? "learnRenew" : "learnStart")} asks={t("learnStartSure")} does={start} />)}
         </span>
       </div>
-      <Wrong error={error} />
     </div>
   );
 }
@@ -134,18 +131,15 @@ export function Trainees({ all }: { all: Http.TraineeSummary[] }) {
       <div className="wide">
         <table className="list">
           <thead><tr><th>{t("name")}</th><th>{t("learnPlans")}</th><th>{t("learnCertificate")}</th></tr></thead>
-          <tbody>
-            {found.slice(0, ROWS).map(({ trainee, plans, certificates }) => (
-              <tr key={trainee.person}>
-                <th><a className="learning-link" href={place("trainees", trainee.person)}>{trainee.name}</a></th>
-                <td>{plans.map((plan) => <div key={plan.number} className="row">{plan.title}<Far plan={plan} /></div>)}</td>
-                <td><span className="row">{[...new Set(certificates.map(({ name }) => name))].map((name) => <Mark key={name} tone="free">{name}</Mark>)}</span></td>
-              </tr>
-            ))}
-          </tbody>
+          <VisibleRows items={found} row={({ trainee, plans, certificates }) => (
+            <tr key={trainee.person}>
+              <th><a className="learning-link" href={place("trainees", trainee.person)}>{trainee.name}</a></th>
+              <td>{plans.map((plan) => <div key={plan.number} className="row">{plan.title}<Far plan={plan} /></div>)}</td>
+              <td><span className="row">{[...new Set(certificates.map(({ name }) => name))].map((name) => <Mark key={name} tone="free">{name}</Mark>)}</span></td>
+            </tr>
+          )} />
         </table>
       </div>
-      {ROWS < found.length && <div className="soft small">{t("learnMore", { count: found.length - ROWS })}</div>}
     </Sheet>
   );
 }

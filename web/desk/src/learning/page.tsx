@@ -5,13 +5,16 @@ import type { Http } from "tandem-client";
 
 import { usePathParts } from "../address";
 import { useDesk, useText } from "../context";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
-import { Head, Sheet, Vacant } from "../parts";
+import { Head, Mark, Sheet, Vacant } from "../parts";
+import { useRead } from "../read";
 import { roleIn } from "../rights";
 import { TabBar } from "../tab-bar";
 import type { Key } from "../text";
+import { VisibleRows } from "../visible-rows";
 import { Article } from "./articles";
-import { place, show, useLearning } from "./asking";
+import { place, show } from "./asking";
 import { Bank } from "./bank";
 import { File, Trainees } from "./file";
 import { Far, Sittings } from "./parts";
@@ -29,7 +32,7 @@ export default function LearningPage() {
   const isTrainer = ["supervisor", "administrator"].includes(roleIn(person, "training"));
   const [part = "", shown = ""] = usePathParts();
   const tab = part === "sitting" || (isTrainer && Object.hasOwn(TABS, part)) ? part : "mine";
-  const { answer: setup, error, again } = useLearning<Http.LearningSetup>(isTrainer ? "" : undefined);
+  const { answer: setup, error } = useRead("GET /learning", isTrainer ? {} : undefined);
   const waiting = setup?.to_mark.length ? ` (${setup.to_mark.length})` : "";
   const tabs = Object.entries(TABS).map(([value, key]) => ({ value, label: t(key) + (value === "marking" ? waiting : "") }));
   return (
@@ -39,18 +42,21 @@ export default function LearningPage() {
       {tab === "sitting" ? <Sitting key={shown} number={Number(shown)} />
         : tab === "mine" ? <File person={person.agent} />
         : tab === "trainees" && shown ? <File key={shown} person={shown} />
-        : setup ? <Trainer key={tab} tab={tab} shown={shown} setup={setup} changed={again} />
+        : setup ? <Trainer key={tab} tab={tab} shown={shown} setup={setup} />
         : error ? <Wrong error={error} /> : <Spin />}
     </>
   );
 }
 
-function Trainer({ setup, ...which }: { tab: string; shown: string; setup: Http.LearningSetup; changed: () => void }) {
+function Trainer({ setup, ...which }: { tab: string; shown: string; setup: Http.LearningSetup }) {
   const { t } = useText();
-  const { answer, error } = useLearning<Http.TraineeList>(["banks", "courses"].includes(which.tab) ? undefined : "/trainees");
+  const { answer, error } = useRead("GET /learning/trainees", ["banks", "courses"].includes(which.tab) ? undefined : {});
   const all = answer?.items ?? [];
   const names = new Map(all.map(({ trainee }) => [trainee.person, trainee.name]));
-  const nameOf = (person: string) => names.get(person) ?? person;
+  const name = useNames();
+  // A workbook cannot wait for names that are looked up.
+  const nameOf = (person: string) => names.get(person) ?? name("person", person);
+  const archived = setup.archived_articles ?? [];
   switch (which.tab) {
     case "banks":
       return <Things {...which} all={setup.banks} words={["learnBankNew", "learnBankHint"]} blank={{ title: "" }} thing={(bank) => ({ bank })} more={({ number }) => <Bank bank={number} />} />;
@@ -66,8 +72,9 @@ function Trainer({ setup, ...which }: { tab: string; shown: string; setup: Http.
       return (
         <Things<Http.Course>
           {...which} all={setup.courses} words={["learnCourseNew", "learnCourseHint"]} blank={{ title: "", steps: [] }} thing={(course) => ({ course })}
-          fields={(it, change) => <CourseFields it={it} change={change} />}
-          more={({ it }) => <Sheet>{it.steps.map((step) => <div key={step.article} className="learning-line"><Article {...step} /></div>)}</Sheet>}
+          fields={(it, change) => <CourseFields it={it} change={change} archived={archived} />}
+          warning={({ steps }) => steps.some(({ article }) => archived.includes(article)) && <Mark tone="held">{t("learnHasArchived")}</Mark>}
+          more={({ it }) => <Sheet>{it.steps.map((step) => <div key={step.article} className="learning-line"><Article {...step} isArchived={archived.includes(step.article)} /></div>)}</Sheet>}
         />
       );
     case "plans":
@@ -77,9 +84,11 @@ function Trainer({ setup, ...which }: { tab: string; shown: string; setup: Http.
           fields={(it, change) => <PlanFields it={it} change={change} setup={setup} people={all.map(({ trainee }) => trainee)} />}
           more={({ number }) => (
             <Sheet title={t("learnTrainees")}>
-              {all.flatMap(({ trainee, plans }) => plans.filter((plan) => plan.number === number).map((plan) => (
-                <div key={trainee.person} className="learning-line"><a className="learning-link" href={place("trainees", trainee.person)}>{trainee.name}</a><Far plan={plan} /></div>
-              )))}
+              <table className="list">
+                <VisibleRows items={all.flatMap(({ trainee, plans }) => plans.filter((plan) => plan.number === number).map((plan) => ({ trainee, plan })))} row={({ trainee, plan }) => (
+                  <tr key={trainee.person}><th><a className="learning-link" href={place("trainees", trainee.person)}>{trainee.name}</a></th><td><Far plan={plan} /></td></tr>
+                )} />
+              </table>
             </Sheet>
           )}
         />

@@ -6,8 +6,8 @@ import { useText } from "../context";
 import { ExportButton } from "../export-button";
 import { Wrong } from "../orders/parts";
 import { Figure, Mark, Sheet, Vacant } from "../parts";
+import { useRead } from "../read";
 import { workbook } from "../reports/workbook";
-import { useLearning } from "./asking";
 import { percent, Sittings, STATES, useChoices } from "./parts";
 
 /** More are in the workbook. */
@@ -16,7 +16,7 @@ const ROWS = 500;
 export function Results({ exam, nameOf }: { exam: number; nameOf: (person: string) => string }) {
   const { t } = useText();
   const choices = useChoices();
-  const { answer, error } = useLearning<Http.ExamAnalysis>(`/exams/${exam}`);
+  const { answer, error } = useRead("GET /learning/exams/{exam}", { path: { exam } });
   if (!answer) return <Wrong error={error} />;
   const { sittings, questions } = answer;
   if (sittings.length === 0) return <Sheet><Vacant title={t("learnNobodySat")} /></Sheet>;
@@ -63,7 +63,7 @@ export function Results({ exam, nameOf }: { exam: number; nameOf: (person: strin
           </table>
         </Sheet>
       )}
-      <Sheet title={t("learnByPerson")}><Sittings all={sittings.slice(-ROWS).toReversed()} heading={t("name")} name={({ person }) => nameOf(person)} /></Sheet>
+      <Sheet title={t("learnByPerson")}><Sittings all={sittings.toReversed()} heading={t("name")} name={({ person }) => nameOf(person)} /></Sheet>
     </>
   );
 }

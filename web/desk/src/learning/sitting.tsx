@@ -1,34 +1,36 @@
 // A sitting: the paper while it is answered, then its result; for a trainer, with what is right and the marks to give.
 
 import { Button, Checkbox, Input, InputNumber, Radio, Spin } from "antd";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useNow, useText } from "../context";
-import { useDraft, useWork } from "../orders/asking";
+import { FormNotice, useForm } from "../form";
+import { refreshed } from "../freshness";
+import { isSame } from "../merge";
+import { useNames } from "../names";
 import { Form, Wrong } from "../orders/parts";
 import { Figure, Mark, Sheet, Until, When } from "../parts";
+import { useRead } from "../read";
+import { useWrite } from "../write";
 import { useAnswers, type Answers } from "./answers";
 import { Article } from "./articles";
-import { act, place, useLearning } from "./asking";
+import { place } from "./asking";
 import { Certificate, Field, KINDS, percent, State, Sure, useChoices } from "./parts";
 
-/** How often a paper is read again for what another window has answered. */
-const AGAIN_MS = 15_000;
 const TEXT_MAX = 5_000;
 
 interface Shown {
   paper: Http.SittingPaper;
-  again: () => void;
 }
 
 const isGiven = ({ chosen, text }: Http.SittingAnswer) => Boolean(chosen?.length || text?.trim());
 
 export function Sitting({ number }: { number: number }) {
   const { person } = useDesk();
-  const { answer: paper, error, again } = useLearning<Http.SittingPaper>(`/sittings/${number}`);
+  const { answer: paper, error } = useRead("GET /learning/sittings/{sitting}", { path: { sitting: number } });
   if (!paper) return error ? <Wrong error={error} /> : <Spin />;
-  return paper.sitting.person === person.agent ? <Own paper={paper} again={again} /> : <Marking paper={paper} again={again} />;
+  return paper.sitting.person === person.agent ? <Own paper={paper} /> : <Marking paper={paper} />;
 }
 
 function Asked({ question, at }: { question: Http.SittingQuestion; at: number }) {
@@ -41,7 +43,7 @@ function Asked({ question, at }: { question: Http.SittingQuestion; at: number })
   );
 }
 
-function Own({ paper, again }: Shown) {
+function Own({ paper }: Shown) {
   const { t } = useText();
   const answers = useAnswers(paper);
   const choices = useChoices();
@@ -69,7 +71,7 @@ function Own({ paper, again }: Shown) {
       </div>
       <Sheet title={sitting.title} data-testid="sitting">
         <div className="stack">
-          {isOver ? <Result paper={paper} /> : <Going paper={paper} again={again} answers={answers} />}
+          {isOver ? <Result paper={paper} /> : <Going paper={paper} answers={answers} />}
           {answers.refusal !== undefined && <Wrong error={isOver ? t("learnTooLate") : answers.refusal} />}
           {isOver && <Button href={place()}>{t("learnMine")}</Button>}
         </div>
@@ -78,18 +80,12 @@ function Own({ paper, again }: Shown) {
   );
 }
 
-function Going({ paper: { sitting, questions }, again, answers }: Shown & { answers: Answers }) {
-  const { api } = useDesk();
+function Going({ paper: { sitting, questions }, answers }: Shown & { answers: Answers }) {
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const left = sitting.ends - useNow();
-  const isUp = left <= 0;
-  useEffect(() => {
-    const timer = setInterval(again, isUp ? AGAIN_MS / 5 : AGAIN_MS);
-    return () => clearInterval(timer);
-  }, [isUp]);
   const blank = questions.filter((_, at) => !isGiven(answers.at(at))).length;
-  const handIn = () => does(() => answers.send().then(() => act(api, { do: "hand-in", sitting: sitting.number })).then(again));
+  const handIn = () => run((call) => answers.send().then(() => call("POST /learning", { json: { do: "hand-in", sitting: sitting.number } })));
   function goTo(at: number) {
     const question = document.getElementById(`place-${at}`);
     question?.scrollIntoView({ block: "center" });
@@ -112,7 +108,7 @@ function Going({ paper: { sitting, questions }, again, answers }: Shown & { answ
   );
 }
 
-function Result({ paper: { sitting, certificate, to_read }, changed }: { paper: Http.SittingPaper; changed?: () => void }) {
+function Result({ paper: { sitting, certificate, to_read }, mayRevoke = false }: Shown & { mayRevoke?: boolean }) {
   const { t } = useText();
   const { score, total, pass_percent, handed_in, ends, state, counts } = sitting;
   return (
@@ -121,7 +117,7 @@ function Result({ paper: { sitting, certificate, to_read }, changed }: { paper: 
       <span role="status"><State of={state} /></span>
       {handed_in && <span className="soft small">{t(handed_in === ends ? "learnByClock" : "learnHandedIn")} <When at={handed_in} /></span>}
       {!counts && <span className="soft small">{t("learnGivenBack")}</span>}
-      {certificate && <Certificate of={certificate} changed={changed} />}
+      {certificate && <Certificate of={certificate} mayRevoke={mayRevoke} />}
       {to_read.length > 0 && <div className="learning-question"><h3>{t("learnToRead")}</h3>{to_read.map((step) => <Article key={step.article} {...step} />)}</div>}
     </>
   );
@@ -146,29 +142,32 @@ function Given({ question }: { question: Http.SittingQuestion }) {
   );
 }
 
-function Marking({ paper, again }: Shown) {
-  const { api } = useDesk();
+function Marking({ paper }: Shown) {
+  const { person: me } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const name = useNames();
+  const { run } = useWrite();
   const { sitting, questions } = paper;
-  const [marks = {}, setMarks] = useDraft<Record<number, { points: number | null; comment: string }>>(`marks.${sitting.number}`);
+  const saved = Object.fromEntries(questions.map(({ key, comment }, at) => [at, { points: key?.got ?? null, comment }]));
+  const form = useForm({ name: `marks.${sitting.number}`, saved });
   const [next, setNext] = useState<number>();
-  const file = useLearning<Http.TraineeFile>(`/trainees/${encodeURIComponent(sitting.person)}`).answer;
   const firstOpen = questions.findIndex(({ key }) => key?.got === null);
-  const send = () => does(async () => {
-    const given = Object.entries(marks).flatMap(([at, { points, comment }]) => (points === null ? [] : [{ place: Number(at), points, comment }]));
-    await act(api, { do: "mark", sitting: sitting.number, marks: given });
-    const rest = Object.entries(marks).filter(([, { points }]) => points === null);
-    setMarks(rest.length ? Object.fromEntries(rest) : undefined);
-    again();
-    const { to_mark } = await api.ask<Http.LearningSetup>("/api/v1/learning");
-    setNext(to_mark.find(({ number, person }) => number !== sitting.number && person !== api.person?.agent)?.number);
-  });
+  async function send() {
+    const changed = Object.entries(form.value).filter(([at, mark]) => !isSame(mark, saved[at]));
+    const marks = changed.flatMap(([at, { points, comment }]) => (points === null ? [] : [{ place: Number(at), points, comment }]));
+    await form.submit(async (_, call) => {
+      await call("POST /learning", { json: { do: "mark", sitting: sitting.number, marks } });
+      const [{ to_mark }] = await Promise.all([call("GET /learning", {}), refreshed()]);
+      setNext(to_mark.find(({ number, person }) => number !== sitting.number && person !== me.agent)?.number);
+    });
+    // A comment without points was not sent.
+    form.change(Object.fromEntries(changed.filter(([, { points }]) => points === null)));
+  }
   return (
     <div className="learning-paper">
       <Form send={send}>
         {questions.map((question, at) => {
-          const mark = marks[at] ?? { points: question.key?.got ?? null, comment: question.comment };
+          const mark = form.value[at]!;
           return (
             <Sheet key={at} data-testid="question">
               <div className="learning-question">
@@ -177,8 +176,8 @@ function Marking({ paper, again }: Shown) {
                 {question.key?.explanation && <p className="learning-asked soft">{t(question.kind === "text" ? "learnModel" : "learnExplanation")}{t("colon")}{question.key.explanation}</p>}
                 {sitting.state !== "sitting" && (
                   <div className="learning-mark">
-                    <Field label={t("learnPoints")}><InputNumber autoFocus={at === firstOpen} min={0} max={question.points} step={0.5} value={mark.points} onChange={(points) => setMarks({ ...marks, [at]: { ...mark, points } })} /></Field>
-                    <Field label={t("learnComment")}><Input maxLength={TEXT_MAX} value={mark.comment} onChange={({ target }) => setMarks({ ...marks, [at]: { ...mark, comment: target.value } })} /></Field>
+                    <Field label={t("learnPoints")}><InputNumber autoFocus={at === firstOpen} min={0} max={question.points} step={0.5} value={mark.points} onChange={(points) => form.change({ [at]: { ...mark, points } })} /></Field>
+                    <Field label={t("learnComment")}><Input maxLength={TEXT_MAX} value={mark.comment} onChange={({ target }) => form.change({ [at]: { ...mark, comment: target.value } })} /></Field>
                   </div>
                 )}
               </div>
@@ -189,12 +188,12 @@ function Marking({ paper, again }: Shown) {
       </Form>
       <Sheet title={sitting.title} data-testid="sitting">
         <div className="stack">
-          <a className="learning-link" href={place("trainees", sitting.person)}>{file?.trainee.name ?? sitting.person}</a>
-          <Result paper={paper} changed={again} />
-          {sitting.state !== "sitting" && <Button type="primary" loading={isBusy} disabled={!Object.keys(marks).length} onClick={send}>{t("learnSaveMarks")}</Button>}
-          {sitting.state === "failed" && sitting.counts && <Button onClick={() => does(() => act(api, { do: "give-back", sitting: sitting.number }).then(again))}>{t("learnGiveBack")}</Button>}
+          <a className="learning-link" href={place("trainees", sitting.person)}>{name("person", sitting.person)}</a>
+          <Result paper={paper} mayRevoke />
+          {sitting.state !== "sitting" && <Button type="primary" loading={form.isBusy} disabled={!form.isDirty} onClick={send}>{t("learnSaveMarks")}</Button>}
+          {sitting.state === "failed" && sitting.counts && <Button onClick={() => run((call) => call("POST /learning", { json: { do: "give-back", sitting: sitting.number } }))}>{t("learnGiveBack")}</Button>}
           {next && <Button autoFocus href={place("sitting", next)}>{t("learnNextPaper")}</Button>}
-          <Wrong error={error} />
+          <FormNotice form={form} />
         </div>
       </Sheet>
     </div>

@@ -1,7 +1,8 @@
 // What the pages of learning say.
 
+import { texts } from "../text";
+
 export const learning = {
-  learning: ["Learning", "学习"],
   learnMine: ["My learning", "我的学习"],
   learnBanks: ["Question banks", "题库"],
   learnExams: ["Exams", "考试"],
@@ -103,9 +104,10 @@ export const learning = {
   learnImported: ["{added} added, {changed} updated", "新增 {added} 题，更新 {changed} 题"],
   learnArticle: ["Related article", "相关文章"],
   learnArticleNumber: ["Article {article}", "文章 {article}"],
+  learnArchived: ["Archived, not required", "已归档，无需阅读"],
+  learnHasArchived: ["Has archived articles", "含已归档的文章"],
   learnArticleAdd: ["Add an article", "添加文章"],
   learnArticleFind: ["Search articles", "搜索文章"],
-  learnUp: ["Move up", "上移"],
   learnCourseNew: ["New course", "新建课程"],
   learnCourseHint: ["A course is a list of articles to read.", "课程由一组需要阅读的文章组成。"],
   learnExamNew: ["New exam", "新建考试"],
@@ -135,3 +137,5 @@ export const learning = {
   learnSupervisors: ["Supervisors", "班长"],
   learnAdministrators: ["Administrators", "管理员"],
 } as const;
+
+Object.assign(texts, learning);

@@ -1,19 +1,20 @@
 // What trainers set up: a list at the left, the form of one at the right. What is typed stays until it is saved.
 
 import { Button, Checkbox, Input, InputNumber, Select } from "antd";
-import type { ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { useDraft, useWork } from "../orders/asking";
-import { Form, Wrong } from "../orders/parts";
+import { useText } from "../context";
+import { FormNotice, useForm } from "../form";
+import { refreshed } from "../freshness";
+import { Form } from "../orders/parts";
 import { Sheet, Vacant } from "../parts";
 import type { Key } from "../text";
 import { Article, FindArticle } from "./articles";
-import { act, show } from "./asking";
+import { show } from "./asking";
 import { Field, KINDS, Moment, ROLES, Sure } from "./parts";
 
-interface Kept<T> {
+export interface Kept<T> {
   number: number;
   version: number;
   it: T;
@@ -30,12 +31,13 @@ interface Props<T> {
   fields?: (it: T, change: (more: Partial<T>) => void) => ReactNode;
   /** What stands below the form. */
   more?: (kept: Kept<T>) => ReactNode;
-  changed: () => void;
+  /** What stands below its title in the list. */
+  warning?: (it: T) => ReactNode;
 }
 
 export function Things<T extends { title: string }>(props: Props<T>) {
   const { t } = useText();
-  const { tab, shown, all, words: [make, hint], more } = props;
+  const { tab, shown, all, words: [make, hint], more, warning } = props;
   const kept = all.find(({ number }) => String(number) === shown);
   const isBeside = Boolean(kept) || shown === "new";
   return (
@@ -43,7 +45,7 @@ export function Things<T extends { title: string }>(props: Props<T>) {
       <Sheet extra={<Button type={isBeside ? "default" : "primary"} onClick={() => show(tab, "new")}>{t(make)}</Button>}>
         {all.length === 0 && <Vacant title={t("learnNone")} hint={t(hint)} />}
         <ul className="order-lines">
-          {all.map(({ number, it }) => <li key={number}><button type="button" aria-current={number === kept?.number} onClick={() => show(tab, number)}>{it.title}</button></li>)}
+          {all.map(({ number, it }) => <li key={number}><button type="button" aria-current={number === kept?.number} onClick={() => show(tab, number)}>{it.title}{warning?.(it)}</button></li>)}
         </ul>
       </Sheet>
       {isBeside && <div key={tab + shown} className="stack"><Editor {...props} kept={kept} />{kept && more?.(kept)}</div>}
@@ -51,23 +53,24 @@ export function Things<T extends { title: string }>(props: Props<T>) {
   );
 }
 
-function Editor<T extends { title: string }>({ tab, shown, kept, blank, thing, fields, words, changed }: Props<T> & { kept: Kept<T> | undefined }) {
-  const { api } = useDesk();
+function Editor<T extends { title: string }>({ tab, shown, kept, blank, thing, fields, words }: Props<T> & { kept: Kept<T> | undefined }) {
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
-  // With the version at which the typing began: a colleague's change meanwhile is not written over.
-  const [draft, setDraft] = useDraft<{ version: number | null; it: T }>(`learning.${tab}.${shown}`);
-  const { version, it } = draft ?? kept ?? { version: null, it: blank };
-  const change = (more: Partial<T>) => setDraft({ version, it: { ...it, ...more } });
-  const close = (...to: number[]) => (setDraft(undefined), changed(), show(tab, ...to));
-  const send = () => does(async () => close(await act(api, { do: "save", number: kept?.number ?? null, version, thing: thing(it) })));
-  if (kept && !draft) {
+  const form = useForm({ name: `learning.${tab}.${shown}`, saved: kept?.it ?? blank });
+  const { value: it, change } = form;
+  const [isOpen, setOpen] = useState(form.isDirty);
+  const send = () => form.submit(async (it, call) => {
+    const { number } = await call("POST /learning", { json: { do: "save", number: kept?.number ?? null, version: kept?.version ?? null, thing: thing(it) } });
+    await refreshed();
+    setOpen(false);
+    show(tab, number);
+  });
+  if (kept && !isOpen) {
     return (
       <section className="sheet head learning-title">
         <h2>{kept.it.title}</h2>
-        <Button onClick={() => change({})}>{t("change")}</Button>
-        <Sure label={t("remove")} asks={t("learnRemoveSure", { title: kept.it.title })} does={() => does(() => act(api, { do: "remove", number: kept.number }).then(() => close()))} />
-        <Wrong error={error} />
+        <Button onClick={() => setOpen(true)}>{t("change")}</Button>
+        <Sure label={t("remove")} asks={t("learnRemoveSure", { title: kept.it.title })} does={() => form.submit((_, call) => call("POST /learning", { json: { do: "remove", number: kept.number } }).then(() => show(tab)))} />
+        <FormNotice form={form} />
       </section>
     );
   }
@@ -76,10 +79,10 @@ function Editor<T extends { title: string }>({ tab, shown, kept, blank, thing, f
       <Form send={send}>
         <Field label={t("learnTitle")}><Input autoFocus required maxLength={200} value={it.title} onChange={({ target }) => change({ title: target.value } as Partial<T>)} /></Field>
         {fields?.(it, change)}
-        <Wrong error={error} />
+        <FormNotice form={form} />
         <div className="row">
-          <Button type="primary" htmlType="submit" loading={isBusy}>{t("learnSave")}</Button>
-          <Button onClick={() => (kept ? close(kept.number) : close())}>{t("cancel")}</Button>
+          <Button type="primary" htmlType="submit" loading={form.isBusy}>{t("learnSave")}</Button>
+          <Button onClick={() => (form.discard(), kept ? setOpen(false) : show(tab))}>{t("cancel")}</Button>
         </div>
       </Form>
     </Sheet>
@@ -94,13 +97,13 @@ interface Fields<T> {
 const titled = (all: Kept<{ title: string }>[]) => all.map(({ number, it }) => ({ value: number, label: it.title }));
 const BY_LABEL = { optionFilterProp: "label" };
 
-export function CourseFields({ it: { steps }, change }: Fields<Http.Course>) {
+export function CourseFields({ it: { steps }, change, archived }: Fields<Http.Course> & { archived: number[] }) {
   const { t } = useText();
   return (
     <>
       {steps.map((step, at) => (
         <div key={step.article} className="learning-line">
-          <span>{at + 1}. <Article {...step} /></span>
+          <span>{at + 1}. <Article {...step} isArchived={archived.includes(step.article)} /></span>
           <span className="row">
             <Button size="small" disabled={at === 0} aria-label={`${t("learnUp")} ${step.title}`} onClick={() => change({ steps: steps.toSpliced(at - 1, 2, step, steps[at - 1]!) })}>↑</Button>
             <Button size="small" aria-label={`${t("remove")} ${step.title}`} onClick={() => change({ steps: steps.toSpliced(at, 1) })}>✕</Button>
@@ -157,7 +160,7 @@ export function PlanFields({ it, change, setup, people }: Fields<Http.LearningPl
   return (
     <>
       {among("learnRoles", "roles", Object.entries(ROLES).map(([value, key]) => ({ value, label: t(key) })))}
-      {among("learnPeople", "people", people.map(({ person, name }) => ({ value: person, label: name === person ? name : `${name} (${person})` })))}
+      {among("learnPeople", "people", people.map(({ person, name }) => ({ value: person, label: name })))}
       {among("learnCourses", "courses", titled(setup.courses))}
       {among("learnExams", "exams", titled(setup.exams))}
       <div className="order-fields"><Moment label={t("learnDue")} at={it.due} change={(due) => change({ due })} /></div>

@@ -1,25 +1,19 @@
 // Trunks, channels and phones: what works, what does not and why, and where a call would go.
 
 import { Button, Input } from "antd";
+import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
-import { useDesk, useFloor, useText } from "../context";
+import { useDesk, useText } from "../context";
+import { useNames } from "../names";
 import { Head, Mark, Sheet, Since, Vacant, When } from "../parts";
 import "./lines.css";
+import { useRead } from "../read";
 import { roleIn } from "../rights";
-import { useList } from "./list";
 import { RouteTest } from "./route-test";
-import { ChannelStatus, Stale, TrunkStatus, type Channel, type Load, type Trunk } from "./status";
+import { ChannelStatus, Stale, STATUS_POLL, TrunkStatus } from "./status";
 
-interface Phone {
-  phone: string;
-  contact?: string | null;
-  seen_at?: string | null;
-  transport?: string | null;
-  until?: number | null;
-  refused?: string | null;
-  refused_at?: number | null;
-}
+type Phone = Http.RegistrationView;
 
 /** There may be thousands of phones. */
 const PHONES_EVERY_MS = 5_000;
@@ -37,10 +31,10 @@ export default function LinesPage() {
 function Trunks() {
   const { t } = useText();
   const { person } = useDesk();
-  const { items: trunks, isStale, refresh } = useList<Trunk>("/api/v1/trunks");
-  const load = ({ calls, calls_max }: Load) => (calls_max > 0 ? t("callsOf", { calls, max: calls_max }) : String(calls));
+  const { answer: { items: trunks } = {}, error } = useRead("GET /trunks", {}, STATUS_POLL);
+  const load = ({ calls, calls_max }: Http.Load) => (calls_max > 0 ? t("callsOf", { calls, max: calls_max }) : String(calls));
   return (
-    <Sheet title={t("trunks")} extra={isStale && <Stale />} data-testid="trunks">
+    <Sheet title={t("trunks")} extra={error && <Stale />} data-testid="trunks">
       {trunks?.length === 0 && <Vacant title={t("noTrunks")} hint={t("noTrunksHint")}>{roleIn(person, "system") === "administrator" && <Button type="primary" href="#/admin/trunk">{t("trunks")}</Button>}</Vacant>}
       {trunks && trunks.length > 0 && (
         <div className="wide" tabIndex={0} role="region" aria-label={t("trunks")}>
@@ -50,7 +44,7 @@ function Trunks() {
               {trunks.map((trunk) => (
                 <tr key={`${trunk.name} ${trunk.prefix}`}>
                   <th scope="row">{trunk.label ?? trunk.name}</th>
-                  <td><TrunkStatus trunk={trunk} refresh={refresh} /></td>
+                  <td><TrunkStatus trunk={trunk} /></td>
                   <td className="number">{trunk.registers_since ? <Since from={trunk.registers_since} /> : "–"}</td>
                   <td className="number">{load(trunk.incoming)}</td>
                   <td className="number">{load(trunk.outgoing)}</td>
@@ -67,10 +61,10 @@ function Trunks() {
 
 function Channels() {
   const { t } = useText();
-  const { items: channels, isStale, refresh } = useList<Channel>("/api/v1/channels");
-  if (!channels?.length && !isStale) return null;
+  const { answer: { items: channels } = {}, error } = useRead("GET /channels", {}, STATUS_POLL);
+  if (!channels?.length && !error) return null;
   return (
-    <Sheet title={t("inboxChannels")} extra={isStale && <Stale />} data-testid="channels">
+    <Sheet title={t("inboxChannels")} extra={error && <Stale />} data-testid="channels">
       <div className="wide" tabIndex={0} role="region" aria-label={t("inboxChannels")}>
         <table className="list">
           <thead><tr><th>{t("inboxChannel")}</th><th>{t("state")}</th><th className="number">{t("failingFor")}</th></tr></thead>
@@ -78,7 +72,7 @@ function Channels() {
             {channels?.map((channel) => (
               <tr key={channel.id}>
                 <th scope="row">{channel.name}</th>
-                <td><ChannelStatus channel={channel} refresh={refresh} /></td>
+                <td><ChannelStatus channel={channel} /></td>
                 <td className="number">{channel.failing_since ? <Since from={channel.failing_since} /> : "–"}</td>
               </tr>
             ))}
@@ -91,18 +85,18 @@ function Channels() {
 
 function Phones() {
   const { t } = useText();
-  const { agents } = useFloor();
-  const { items: phones, isStale } = useList<Phone>("/api/v1/registrations", PHONES_EVERY_MS);
+  const name = useNames();
+  const { answer: { items: phones } = {}, error } = useRead("GET /registrations", {}, { everyMs: PHONES_EVERY_MS });
   const [filters, setFilters] = useFilters();
   const wanted = filters["q"] ?? "";
-  const nameOf = (phone: Phone) => agents[phone.phone]?.name ?? phone.phone;
+  const nameOf = (phone: Phone) => name("person", phone.phone);
   const like = wanted.trim().toLowerCase();
   const shown = phones?.filter((phone) => `${phone.phone} ${nameOf(phone)} ${phone.contact ?? ""} ${phone.seen_at ?? ""}`.toLowerCase().includes(like));
   // What somebody has to look after comes first.
   shown?.sort((a, b) => Number(!a.refused) - Number(!b.refused) || nameOf(a).localeCompare(nameOf(b)));
   return (
     <Sheet title={t("phones")} extra={(wanted || (phones && phones.length > 8)) && <Input allowClear style={{ width: 200 }} aria-label={t("search")} placeholder={t("search")} value={wanted} onChange={(event) => setFilters({ q: event.target.value }, { replace: true })} />} data-testid="phones">
-      {isStale && <Stale />}
+      {error && <Stale />}
       {phones?.length === 0 && <Vacant title={t("noPhones")} hint={t("noPhonesHint")} />}
       {shown && phones!.length > 0 && (
         <div className="wide" tabIndex={0} role="region" aria-label={t("phones")}>

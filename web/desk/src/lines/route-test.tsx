@@ -1,12 +1,12 @@
 // Where a call would go, without calling anybody. The caller's number stays out of the address: it is personal data.
 
 import { Button, DatePicker, Input } from "antd";
-import { type FormEvent, Fragment, type ReactNode, useEffect, useId, useState } from "react";
+import { type FormEvent, Fragment, type ReactNode, useId, useState } from "react";
 
 import { useFilters } from "../address";
-import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
-import { callsOf, type Gives } from "../routes";
+import { useText } from "../context";
+import { useNames } from "../names";
+import { useRead } from "../read";
 import { STEP_WORDS, type Step } from "./route-words";
 import "./lines.css";
 
@@ -28,35 +28,24 @@ export function RouteTest({
   numbers = [],
   zone = Intl.DateTimeFormat().resolvedOptions().timeZone,
 }: Props): ReactNode {
-  const { api } = useDesk();
   const { t } = useText();
+  const name = useNames();
   const id = useId();
   const [filters, setFilters] = useFilters();
   const to = filters["number"] ?? numbers[0] ?? "";
   const [typed, setTyped] = useState<string>();
   const [caller, setCaller] = useState("");
   const [asked, setAsked] = useState<{ from: string; time?: string | undefined }>({ from: "" });
-  const [{ way, error }, setResult] = useState<{ way?: Gives<"POST /route">; error?: string }>({});
-
-  useEffect(() => {
-    setResult({});
-    if (!to) return;
-    let isCurrent = true;
-    const json = { to, from: asked.from, at: asked.time ? `${asked.time}[${zone}]` : null };
-    callsOf(api)("POST /route", { json }).then(
-      (way) => isCurrent && setResult({ way }),
-      (error: unknown) => isCurrent && setResult({ error: wrong(error) }),
-    );
-    return () => {
-      isCurrent = false;
-    };
-  }, [api, to, asked, zone]);
+  const json = { to, from: asked.from, at: asked.time ? `${asked.time}[${zone}]` : null };
+  const { answer: way, error, again } = useRead("POST /route", to ? { json } : undefined);
 
   function ask(time: string | undefined, event?: FormEvent): void {
     event?.preventDefault();
     setFilters({ number: (typed ?? to).trim() }, { replace: true });
     setTyped(undefined);
     setAsked({ from: caller.trim(), time });
+    // The same question has another answer once the hours or the agents' states have changed.
+    if (!typed) again();
   }
 
   return (
@@ -111,7 +100,12 @@ export function RouteTest({
         {way?.is_truncated && <p>{t("callPathTruncated", { count: way.path?.length ?? 0 })}</p>}
         {Object.entries(way?.outbound ?? {}).map(([trunk, number]) => (
           <p key={trunk} className="soft">
-            {t("callPathOutbound", { trunk, number })}
+            {t("callPathOutbound", { trunk: name("trunk", trunk), number })}
+          </p>
+        ))}
+        {Object.entries(way?.outbound_to_customer ?? {}).map(([trunk, number]) => (
+          <p key={trunk} className="soft">
+            {t("callPathToCustomer", { trunk: name("trunk", trunk), number })}
           </p>
         ))}
       </div>

@@ -2,43 +2,24 @@
 
 import { Button } from "antd";
 import { useState, type ReactNode } from "react";
+import type { Http } from "tandem-client";
 
 import { useDesk, useFloor, useText } from "../context";
 import { wrong } from "../desk";
-import { errorText, type Explained } from "../errors";
+import { errorText } from "../errors";
 import type { Colour } from "../frame/theme";
 import { Mark, When } from "../parts";
 import { roleIn } from "../rights";
+import type { Call } from "../routes";
 import type { Key } from "../text";
+import { useWrite } from "../write";
 import "./lines.css";
 
-export interface Load {
-  calls: number;
-  calls_max: number;
-}
+export type Trunk = Http.TrunkView;
+export type Channel = Http.ChannelView;
 
-export interface Trunk {
-  name: string;
-  label?: string | null;
-  prefix: string;
-  incoming: Load;
-  outgoing: Load;
-  rests_until?: number | null;
-  unreached_by: number[];
-  registers?: number | null;
-  registers_since?: number | null;
-  unregistered?: string | null;
-  last_error?: { at: number; reason: string } | null;
-}
-
-export interface Channel {
-  id: string;
-  name: string;
-  kind: "chat" | "mail" | "form" | "sms" | "wechat" | "fax" | "hook";
-  state: "working" | "failing" | "unverified";
-  failing_since?: number | null;
-  last_error?: { at: number; part: "connection" | "check" | "push" | "send"; reason: string } | null;
-}
+/** Lines fail and recover without a write. */
+export const STATUS_POLL = { everyMs: 2_000 };
 
 /** What a test has found. */
 interface Outcome {
@@ -56,13 +37,7 @@ const STEPS = { dns: "stepDns", reach: "stepReach", register: "stepRegister" } a
 
 const verdictOf = (ok: boolean) => (ok ? ({ tone: "free", verdict: "testPassed" } as const) : ({ tone: "talks", verdict: "testFailed" } as const));
 
-interface Props {
-  /** Called after a test, which may have changed the status. */
-  refresh: () => void;
-}
-
-export function TrunkStatus({ trunk, ...props }: Props & { trunk: Trunk }) {
-  const { api } = useDesk();
+export function TrunkStatus({ trunk }: { trunk: Trunk }) {
   const { t, language } = useText();
   const nodes = Object.keys(useFloor().nodes).length;
   /** The worst that is known of it. */
@@ -74,31 +49,28 @@ export function TrunkStatus({ trunk, ...props }: Props & { trunk: Trunk }) {
     // Without a registration, a trunk may not be monitored at all.
     return trunk.registers ? <Mark tone="free">{t("registered")}</Mark> : <Mark>{t("noFaultKnown")}</Mark>;
   }
-  async function test(): Promise<Outcome> {
-    type Tested = { ok: boolean; steps: { step: keyof typeof STEPS; ok: boolean; findings: Explained[] }[] };
-    const { ok, steps } = await api.ask<Tested>(`/api/v1/trunks/${encodeURIComponent(trunk.name)}/test`, { method: "POST", within: TEST_WITHIN_MS });
+  async function test(call: Call): Promise<Outcome> {
+    const { ok, steps } = await call("POST /trunks/{name}/test", { path: { name: trunk.name } }, { timeoutMs: TEST_WITHIN_MS });
     return { ...verdictOf(ok), details: steps.map(({ step, ok, findings }) => `${ok ? "✓" : "✗"} ${t(STEPS[step])}${t("colon")}${findings.map((one) => errorText(language, one)).join("; ")}`) };
   }
   const error = trunk.last_error;
   return (
-    <Status name={trunk.label ?? trunk.name} state={state} test={test} {...props}>
+    <Status name={trunk.label ?? trunk.name} state={state} test={test}>
       {trunk.unregistered && !error?.reason.includes(trunk.unregistered) && <div className="soft small">{trunk.unregistered}</div>}
       {error && <LastError at={error.at} reason={error.reason} />}
     </Status>
   );
 }
 
-export function ChannelStatus({ channel, ...props }: Props & { channel: Channel }) {
-  const { api } = useDesk();
+export function ChannelStatus({ channel }: { channel: Channel }) {
   const { t } = useText();
-  async function test(): Promise<Outcome> {
-    type Tested = { result: "passed" | "failed" | "not-checked"; detail: string };
-    const { result, detail } = await api.ask<Tested>(`/api/v1/channels/${encodeURIComponent(channel.id)}/test`, { method: "POST", within: TEST_WITHIN_MS });
+  async function test(call: Call): Promise<Outcome> {
+    const { result, detail } = await call("POST /channels/{id}/test", { path: { id: channel.id } }, { timeoutMs: TEST_WITHIN_MS });
     return result === "not-checked" ? { tone: "away", verdict: "testNotChecked", details: [t("testNeedsMessage")] } : { ...verdictOf(result === "passed"), details: [channel.kind === "chat" ? t("testNoProvider") : detail] };
   }
   const [[tone, word], error] = [STATES[channel.state], channel.last_error];
   return (
-    <Status name={channel.name} state={() => <Mark tone={tone}>{t(word)}</Mark>} test={test} {...props}>
+    <Status name={channel.name} state={() => <Mark tone={tone}>{t(word)}</Mark>} test={test}>
       {error && <LastError at={error.at} part={t(PARTS[error.part])} reason={error.reason} />}
     </Status>
   );
@@ -109,18 +81,15 @@ function LastError({ at, part, reason }: { at: number; part?: string; reason: st
   return <div className="soft small">{t("lastError")} <When at={at} />{part && ` · ${part}`}{t("colon")}{reason}</div>;
 }
 
-function Status({ name, state, test, refresh, children }: Props & { name: string; state: (hasFailedTest: boolean) => ReactNode; test: () => Promise<Outcome>; children: ReactNode }) {
+function Status({ name, state, test, children }: { name: string; state: (hasFailedTest: boolean) => ReactNode; test: (call: Call) => Promise<Outcome>; children: ReactNode }) {
   const { t } = useText();
   const { person } = useDesk();
   const [outcome, setOutcome] = useState<Outcome & { at: number }>();
-  const [isRunning, setRunning] = useState(false);
-  async function run() {
+  const { run, isBusy } = useWrite();
+  async function check(call: Call) {
     setOutcome(undefined);
-    setRunning(true);
-    const outcome = await test().catch((error: unknown): Outcome => ({ tone: "held", verdict: "testNotRun", details: [wrong(error)] }));
+    const outcome = await test(call).catch((error: unknown): Outcome => ({ tone: "held", verdict: "testNotRun", details: [wrong(error)] }));
     setOutcome({ ...outcome, at: Date.now() });
-    setRunning(false);
-    refresh();
   }
   return (
     <div className="line-status" data-testid="status">
@@ -136,7 +105,7 @@ function Status({ name, state, test, refresh, children }: Props & { name: string
           )}
         </div>
       </div>
-      {roleIn(person, "system") === "administrator" && <Button size="small" aria-label={`${t("testLine")}${t("colon")}${name}`} loading={isRunning} onClick={() => void run()}>{t("testLine")}</Button>}
+      {roleIn(person, "system") === "administrator" && <Button size="small" aria-label={`${t("testLine")}${t("colon")}${name}`} loading={isBusy} onClick={() => void run(check)}>{t("testLine")}</Button>}
     </div>
   );
 }

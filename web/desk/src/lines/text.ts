@@ -3,13 +3,20 @@
 export const lines = {
   anyNumber: ["any number", "任意号码"],
   callingNumber: ["Caller's number", "主叫号码"],
-  callPathHint: ["Enter one of your numbers. Nobody is called.", "输入本中心的一个号码即可查看，不会实际拨打电话。"],
+  callPathHint: [
+    "Enter one of your numbers, or an outside number. Nobody is called.",
+    "输入本中心的号码或外线号码即可查看，不会实际拨打电话。",
+  ],
   callPathTime: ["Time ({zone})", "时间（{zone}）"],
   callPathScreening: ["caller screening", "黑白名单"],
   callPathTruncated: ["The path goes on. Only its first {count} steps are shown.", "路径过长，仅显示前 {count} 步。"],
   callPathOutbound: [
     "If an agent dials it, the trunk {trunk} calls {number}.",
     "坐席拨打该号码时，由中继 {trunk} 呼叫 {number}。",
+  ],
+  callPathToCustomer: [
+    "As a customer's number, in a callback or a campaign, the trunk {trunk} calls {number}.",
+    "作为客户号码回拨或外呼时，由中继 {trunk} 呼叫 {number}。",
   ],
   callsIn: ["Inbound calls", "呼入"],
   callsOf: ["{calls} of {max}", "{calls} / {max}"],

@@ -4,10 +4,10 @@ import { Alert, Button, Form, Input, Segmented, Slider } from "antd";
 import { useState } from "react";
 
 import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
 import { Head, Sheet } from "../parts";
 import { OwnSignIn } from "../sign-in/own";
 import { ringing, ringsOnce, setRinging, type Tone } from "../sound";
+import { useWrite } from "../write";
 
 interface Typed {
   old: string;
@@ -20,7 +20,7 @@ export default function MePage() {
   const { person } = useDesk();
   return (
     <>
-      <Head title={t("settings")}><span className="soft">{person.name} ({person.login ?? person.agent})</span></Head>
+      <Head title={t("settings")}><span className="soft">{person.name} (<span translate="no">{person.login ?? person.agent}</span>)</span></Head>
       <div className="columns">
         <OwnSignIn password={<Password />} />
         <div className="stack">
@@ -36,20 +36,13 @@ function Password() {
   const { api } = useDesk();
   const { t } = useText();
   const [form] = Form.useForm<Typed>();
-  const [said, setSaid] = useState<{ isDone: boolean; text: string }>();
-  const [isBusy, setBusy] = useState(false);
+  const [isDone, setDone] = useState(false);
+  const { run, isBusy, error } = useWrite({ isInline: true });
 
-  async function change(typed: Typed) {
-    setBusy(true);
-    try {
-      await api.changePassword(typed.old, typed.new);
-      form.resetFields();
-      setSaid({ isDone: true, text: t("passwordChanged") });
-    } catch (error) {
-      setSaid({ isDone: false, text: wrong(error) });
-    }
-    setBusy(false);
-  }
+  const change = (typed: Typed) => run(async () => {
+    await api.changePassword(typed.old, typed.new);
+    form.resetFields();
+  }).then(setDone);
 
   const needed = { required: true, message: "" };
   return (
@@ -63,7 +56,7 @@ function Password() {
         >
           <Input.Password autoComplete="new-password" />
         </Form.Item>
-        {said && <Alert type={said.isDone ? "success" : "error"} title={said.text} style={{ marginBottom: 16 }} />}
+        {(error || isDone) && <Alert type={error ? "error" : "success"} title={error ?? t("passwordChanged")} style={{ marginBottom: 16 }} />}
         <Button type="primary" htmlType="submit" loading={isBusy}>{t("passwordChange")}</Button>
       </Form>
     </Sheet>

@@ -1,39 +1,21 @@
 // How many voicemails and calls to return are waiting, beside the name of their page.
 
-import { type ReactNode, useEffect, useRef } from "react";
+import { type ReactNode, useEffect } from "react";
 
-import { useFloor, useText } from "../context";
-import { refresh, useGet } from "../query";
-import type { Message, Page } from "../records";
-
-export const MESSAGES = "/api/v1/messages";
-export const ALL = `${MESSAGES}?kind=all&personal=true`;
-export const WAITING = `${ALL}&waiting=true`;
+import { useDesk, useFloor, useText } from "../context";
+import { useRead } from "../read";
 
 const COUNT_MAX = 99;
-/** A lost trunk cuts off many customers at once. */
-const THROTTLE_MS = 700;
-
-/** Changes whenever something is added to one's mailboxes or handled. */
-export function useMailboxSign(): string {
-  const { queues, mailboxChanges } = useFloor();
-  return [mailboxChanges, ...Object.values(queues).map((queue) => queue.messages)].join();
-}
 
 export function MessageCount(): ReactNode {
   const { t } = useText();
-  const path = `${WAITING}&limit=${COUNT_MAX}`;
-  const { answer } = useGet<Page<Message>>(path);
-  const sign = useMailboxSign();
-  const seen = useRef({ sign, isDue: false });
-  useEffect(() => {
-    if (seen.current.sign === sign || seen.current.isDue) return;
-    seen.current = { sign, isDue: true };
-    setTimeout(() => {
-      seen.current = { sign: "", isDue: false };
-      void refresh(path);
-    }, THROTTLE_MS);
-  }, [path, sign]);
+  const query = { kind: "all", personal: true, waiting: true, limit: COUNT_MAX } as const;
+  const { answer } = useRead("GET /messages", { query });
+  const { written } = useDesk();
+  const { queues, mailboxChanges } = useFloor();
+  const sign = [mailboxChanges, ...Object.values(queues).map((queue) => queue.messages)].join();
+  // A customer who was cut off must not wait for the long pause that reads of calls have in a busy centre.
+  useEffect(() => void (sign && written.set(["mailbox"])), [written, sign]);
   if (!answer?.items.length) return null;
   const count = `${answer.items.length}${answer.next ? "+" : ""}`;
   return (

@@ -3,53 +3,38 @@
 import "./messages.css";
 
 import { Button, Select } from "antd";
-import { type ReactElement, useEffect, useRef, useState } from "react";
+import { type ReactElement, useState } from "react";
+import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { Avatar } from "../avatar";
 import { CallerLink } from "../calls/caller-link";
 import { Recording } from "../calls/recording";
 import { ChannelIcon } from "../channel-icon";
-import { useColleagues, useFormerNames } from "../colleagues";
+import { useColleagues } from "../colleagues";
 import { useCommand, useDesk, useFloor, useText } from "../context";
 import { isTraceable } from "../customers/links";
 import { More } from "../customers/more";
-import { useShown } from "../desk";
+import { asCustomer } from "../dial-string";
 import { ownCall } from "../floor";
-import { nameIn } from "../house";
-import { type Paged, usePages } from "../paging";
+import { useNames } from "../names";
 import { Head, Sheet, Vacant, When } from "../parts";
-import { refresh } from "../query";
-import type { Callback, Message } from "../records";
+import { type Paged, usePagedRead, useRead } from "../read";
 import { roleIn } from "../rights";
 import { TabBar } from "../tab-bar";
 import { clock } from "../text";
-import { ALL, MESSAGES, useMailboxSign, WAITING } from "./count";
 
-const EVERY_MS = 30_000;
 const WEEK_MS = 7 * 24 * 3_600_000;
 /** The server lists no more missed calls than this. */
 const CALLBACKS_MAX = 1_000;
-const KINDS = { "missed-call": "messageMissedCall", "cut-off": "messageCutOff" } as const;
-
-/** A list that is also fetched again when `sign` changes. */
-function useList<T>(path: string, sign: unknown): Paged<T> {
-  const last = useRef(sign);
-  useEffect(() => {
-    if (last.current !== sign) void refresh(path);
-    last.current = sign;
-  }, [path, sign]);
-  return usePages<T>(path, EVERY_MS);
-}
 
 export default function VoicemailPage(): ReactElement {
   const { t } = useText();
-  const { last } = useFloor();
   const [filters, setFilters] = useFilters();
   const tab = ["all", "callbacks"].find((name) => name === filters["tab"]) ?? "new";
   const owner = filters["person"];
   const [from] = useState(() => Date.now() - WEEK_MS);
-  const callbacks = useList<Callback>(`/api/v1/callbacks?from=${from}`, last?.call.id);
+  const callbacks = usePagedRead("GET /callbacks", { query: { from } });
   const counted = (label: string, count?: number): string => (count ? `${label} (${count})` : label);
   return (
     <>
@@ -63,7 +48,7 @@ export default function VoicemailPage(): ReactElement {
         tabs={[
           { value: "new", label: t("voicemailNew") },
           { value: "all", label: t("voicemailAll") },
-          { value: "callbacks", label: counted(t("toCallBack"), callbacks.items?.length) },
+          { value: "callbacks", label: counted(t("missedCalls"), callbacks.items?.length) },
         ]}
       />
       {filters["recording"] && (
@@ -89,7 +74,7 @@ function MailboxChoice(props: {
 }): ReactElement | null {
   const { t } = useText();
   const isShown = roleIn(useDesk().person, "system") === "administrator";
-  const former = useFormerNames(isShown)?.people ?? {};
+  const former = useRead("GET /team/former", isShown ? {} : undefined).answer?.people ?? {};
   const hasLeft = Object.hasOwn(former, props.owner ?? "");
   const { showSearch, options } = useColleagues({ chosen: hasLeft ? [] : [props.owner], isShown });
   if (!isShown) return null;
@@ -109,21 +94,18 @@ function MailboxChoice(props: {
 
 function Voicemail({ isAll, owner }: { isAll: boolean; owner: string | undefined }): ReactElement {
   const { t } = useText();
-  const { queues } = useFloor();
   const command = useCommand();
-  const house = useShown(useDesk().directory.house);
-  const whose = owner ? `&person=${encodeURIComponent(owner)}` : "";
-  const list = useList<Message>((isAll ? ALL : WAITING) + whose, useMailboxSign());
+  const nameOf = useNames();
+  const query = { kind: "all", personal: true, waiting: isAll ? null : true, person: owner ?? null } as const;
+  const list = usePagedRead("GET /messages", { query });
   const me = useDesk().person.agent;
-  const former = useFormerNames(list.items?.some(({ person }) => person && person !== me) ?? false)?.people;
   // An administrator's list also has the mailboxes of people who are suspended or have left.
-  const mailbox = (person: string): string =>
-    person === me && !owner ? t("messageForYou") : (former?.[person] ?? nameIn(house, person));
+  const mailbox = (person: string): string => (person === me && !owner ? t("messageForYou") : nameOf("person", person));
 
-  function row(message: Message): ReactElement {
+  function row(message: Http.MessageView): ReactElement {
     const { id, kind, call, number, name, left, queue, person, length_ms, handled, handled_by } = message;
     const who = name ?? number;
-    const handle = (): void => void command({ do: "handle-message", message: id }).then(() => refresh(MESSAGES));
+    const handle = (): void => void command({ do: "handle-message", message: id });
     return (
       <li key={id}>
         <Avatar name={name ?? ""} />
@@ -131,15 +113,19 @@ function Voicemail({ isAll, owner }: { isAll: boolean; owner: string | undefined
           <CallerLink caller={{ number, ...(name && { name }) }} call={call} />
           <div className="soft">
             <ChannelIcon kind={kind === "voicemail" ? "voicemail" : "call"} />
-            <When at={left} /> · {person ? mailbox(person) : (queues[queue]?.name ?? queue)} ·{" "}
-            {kind === "voicemail" ? <span className="number">{clock(length_ms)}</span> : t(KINDS[kind])}
+            <When at={left} /> · {person ? mailbox(person) : nameOf("queue", queue)} ·{" "}
+            {kind === "voicemail" ? (
+              <span className="number">{clock(length_ms)}</span>
+            ) : (
+              t(kind === "cut-off" ? "messageCutOff" : "messageMissedCall")
+            )}
           </div>
         </div>
         {kind === "voicemail" && <Recording id={id} label={who} showsTranscript={!isAll} />}
         <CallBack number={number} who={who} />
         {handled ? (
           <span className="soft">
-            {handled_by ? t("dealtWithBy", { who: nameIn(house, handled_by) }) : t("dealtWith")}
+            {handled_by ? t("dealtWithBy", { who: nameOf("person", handled_by) }) : t("dealtWith")}
           </span>
         ) : (
           <Button size="small" aria-label={`${t("markHandled")} ${who}`} onClick={handle}>
@@ -161,9 +147,9 @@ function Voicemail({ isAll, owner }: { isAll: boolean; owner: string | undefined
   );
 }
 
-function Callbacks({ list }: { list: Paged<Callback> }): ReactElement {
+function Callbacks({ list }: { list: Paged<Http.Callback> }): ReactElement {
   const { t } = useText();
-  const { queues } = useFloor();
+  const nameOf = useNames();
   return (
     <Sheet data-testid="callbacks">
       {list.items?.length === 0 ? (
@@ -179,7 +165,7 @@ function Callbacks({ list }: { list: Paged<Callback> }): ReactElement {
               <CallerLink caller={{ number, ...(name && { name }) }} call={call} />
               <div className="soft">
                 <ChannelIcon kind="call" />
-                <When at={entered} /> · {queues[queue]?.name ?? queue} ·{" "}
+                <When at={entered} /> · {nameOf("queue", queue)} ·{" "}
                 {t(why === "abandoned" ? "whyAbandoned" : "whyCongested", { time: clock(waited_ms) })}
               </div>
             </div>
@@ -202,7 +188,7 @@ function CallBack({ number, who }: { number: string; who: string }): ReactElemen
       size="small"
       disabled={isInCall}
       aria-label={`${t("voicemailCallBack")} ${who}`}
-      onClick={() => void command({ do: "dial", to: number })}
+      onClick={() => void command({ do: "dial", to: asCustomer(number) })}
     >
       {t("voicemailCallBack")}
     </Button>

@@ -16,7 +16,6 @@ export const messages = {
   markHandled: ["Mark as handled", "标为已处理"],
   dealtWith: ["Handled", "已处理"],
   dealtWithBy: ["Handled by {who}", "已由 {who} 处理"],
-  toCallBack: ["Missed calls", "未接来电"],
   nobodyToCallBack: ["No missed calls.", "没有等待回拨的客户。"],
   toCallBackHint: ["Callers who left before an agent answered, in the last seven days. They leave the list when an agent has talked with them.", "最近七天内未等到坐席接听的客户。与其通话后即从列表移除。"],
   callbacksCut: ["Only the latest {count} are shown.", "仅显示最近 {count} 条。"],

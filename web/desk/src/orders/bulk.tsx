@@ -6,8 +6,11 @@ import type { Http } from "tandem-client";
 
 import { useDesk } from "../context";
 import { wrong } from "../desk";
+import { useForm } from "../form";
+import { useNames } from "../names";
 import { Mark } from "../parts";
-import { codeOf, newId, ORDERS, useDraft, useWork } from "./asking";
+import { Cancelled, codeOf } from "../refused";
+import { useWrite } from "../write";
 import { bulkVerbs, worksOn } from "./bulk-rules";
 import { Form, Wrong } from "./parts";
 import { STATES, useWords, VERBS } from "./words";
@@ -16,7 +19,7 @@ interface Props {
   setup: Http.OrderSetup;
   selected: Http.WorkOrder[];
   select: (numbers: number[]) => void;
-  changed: () => void;
+  changed: (() => void) | undefined;
 }
 
 /** The orders as they were when the action was chosen. One that somebody changes after that fails with a conflict. */
@@ -36,7 +39,7 @@ export function BulkActions({ setup, selected, select, changed }: Props): ReactN
   const [batch, setBatch] = useState<Batch>();
   function done(results: Result[]): void {
     select(results.filter(({ failure }) => failure).map(({ number }) => number));
-    changed();
+    changed?.();
   }
   return (
     <>
@@ -67,9 +70,10 @@ interface DialogProps {
 
 function BulkDialog({ setup, batch: { verb, orders }, done, close }: DialogProps): ReactNode {
   const { api } = useDesk();
-  const { t, say, name } = useWords();
-  const { isBusy, error, does } = useWork();
-  const [text = "", setText] = useDraft<string>(`orders.bulk.${verb}`);
+  const { t, say } = useWords();
+  const name = useNames();
+  const { isBusy, error, run } = useWrite({ isInline: true });
+  const { value: text, set: setText } = useForm({ name: `orders.bulk.${verb}`, saved: "" });
   const [unit, setUnit] = useState("");
   const [results, setResults] = useState<Result[]>();
   const isStopped = useRef(false);
@@ -77,6 +81,7 @@ function BulkDialog({ setup, batch: { verb, orders }, done, close }: DialogProps
   const textLabel = t(verb === "close" ? "orderClosingAnswer" : "orderWords");
 
   function explain(error: unknown, order: Http.WorkOrder): string {
+    if (error instanceof Cancelled) return t("orderSkipped");
     const code = codeOf(error);
     // Reopening has reasons other than the state: deleted content, or a parent that has moved on.
     if (code === "wrong-state" && (verb !== "reopen" || !order.closed))
@@ -90,12 +95,12 @@ function BulkDialog({ setup, batch: { verb, orders }, done, close }: DialogProps
     const { number, version } = order;
     if (isStopped.current) return { number, failure: t("orderSkipped") };
     const json: Http.OrderAct = { verb, version, text, unit: unit || null };
-    return api.ask(`${ORDERS}/${number}?command=${newId()}`, { method: "POST", json }).then(
+    return api.call("POST /orders/{order}", { path: { order: number }, json }).then(
       () => ({ number }),
       (error) => ({ number, failure: explain(error, order) }),
     );
   }
-  async function run(): Promise<void> {
+  async function applyAll(): Promise<void> {
     if (needsText && !text.trim()) throw new Error(t("orderRequired", { field: textLabel }));
     const all: Result[] = [];
     setResults([]);
@@ -103,7 +108,7 @@ function BulkDialog({ setup, batch: { verb, orders }, done, close }: DialogProps
       all.push(await apply(order));
       setResults([...all]);
     }
-    if (all.every(({ failure }) => !failure)) setText(undefined);
+    if (all.every(({ failure }) => !failure)) setText("");
     done(all);
   }
   function stop(): void {
@@ -128,7 +133,7 @@ function BulkDialog({ setup, batch: { verb, orders }, done, close }: DialogProps
           </div>
         </div>
       ) : (
-        <Form send={() => does(run)}>
+        <Form send={() => run(applyAll)}>
           {verb === "assign" && (
             <div className="order-field">
               {t("orderUnit")}
@@ -139,7 +144,7 @@ function BulkDialog({ setup, batch: { verb, orders }, done, close }: DialogProps
                 onChange={setUnit}
                 options={[
                   { value: "", label: t("orderEachOnDuty") },
-                  ...units.map((unit) => ({ value: unit.id, label: name(unit) })),
+                  ...units.map((unit) => ({ value: unit.id, label: name.of(unit) })),
                 ]}
               />
             </div>

@@ -5,9 +5,9 @@ import { type ReactNode, useState } from "react";
 import type { CustomerView, Http } from "tandem-client";
 
 import { useText } from "../context";
+import { useForm } from "../form";
 import { Sheet, Vacant } from "../parts";
-import { useGet } from "../query";
-import { useDraft } from "./asking";
+import { useRead } from "../read";
 import { blank, NewOrder } from "./form";
 import { Wrong } from "./parts";
 
@@ -28,20 +28,20 @@ function prefilled({ id, name, contacts, account, fields }: CustomerView): Parti
 
 export function CreateOrder({ setup, customer, close }: Props): ReactNode {
   const { t } = useText();
-  const [draft, setDraft] = useDraft<Http.NewOrder>(`order.new.${customer ?? ""}`);
+  const form = useForm<Http.NewOrder | undefined>({ name: `order.new.${customer ?? ""}`, saved: undefined });
   const [empty] = useState(() => blank(setup));
-  const { answer, error } = useGet<CustomerView>(customer && `/api/v1/customers/${encodeURIComponent(customer)}`);
+  const { answer, error } = useRead("GET /customers/{id}", customer ? { path: { id: customer } } : undefined);
   if (setup.may_open.length === 0) return <Vacant title={t("orderMayNotCreate")} />;
-  if (customer && !draft && !answer) return error ? <Wrong error={error} /> : <Spin />;
+  if (customer && !form.value && !answer) return error ? <Wrong error={error} /> : <Spin />;
   return (
     <div className="order-narrow">
       <Sheet title={t("orderNew")}>
         <NewOrder
           setup={setup}
-          order={draft ?? { ...empty, ...(answer && prefilled(answer)) }}
-          change={setDraft}
+          order={form.value ?? { ...empty, ...(answer && prefilled(answer)) }}
+          change={form.set}
           close={(created) => {
-            setDraft(undefined);
+            form.discard();
             close(created);
           }}
         />

@@ -6,21 +6,22 @@ import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
 import { Callable } from "../agent/callable";
+import { Recording } from "../calls/recording";
 import { useDesk } from "../context";
-import { Attached } from "./parts";
+import { useNames } from "../names";
 import { COUNTED, useWords } from "./words";
 
 interface Props {
   detail: Http.OrderDetail;
-  setup: Http.OrderSetup;
   show: (number: number) => void;
 }
 
 type Fact = [label: string, value: ReactNode];
 
-export function Details({ detail, setup, show }: Props): ReactNode {
-  const { t, say, name, among, choice, time, content } = useWords();
-  const { order, type, names = {} } = detail;
+export function Details({ detail, show }: Props): ReactNode {
+  const { t, say, choice, time, content } = useWords();
+  const name = useNames();
+  const { order, type } = detail;
   const requester = useRequester(detail);
   const link = (number?: number | null): ReactNode =>
     number && (
@@ -49,14 +50,14 @@ export function Details({ detail, setup, show }: Props): ReactNode {
     [t("orderAnswer"), order.answer && <b key="answer">{content(order.answer)}</b>],
     [t("orderReply"), order.state === "replied" && <b key="reply">{order.reply}</b>],
     ...requester,
-    ...fields.map((field): Fact => [name(field), choice(field, order.fields[field.id] ?? "")]),
+    ...fields.map((field): Fact => [name.of(field), choice(field, order.fields[field.id] ?? "")]),
     [
       t("orderPartner"),
-      order.source.startsWith("partner:") && `${order.source.split(":")[1]} ${order.reference ?? ""}`,
+      order.source.startsWith("partner:") && `${name("partner", order.source.split(":")[1])} ${order.reference ?? ""}`,
     ],
-    [t("orderUnit"), order.unit && among(setup.units, order.unit)],
-    [t("orderAssignee"), order.handler && (names[order.handler] ?? order.handler)],
-    [t("orderStage"), order.stage && among(type.stage, order.stage)],
+    [t("orderUnit"), name("unit", order.unit)],
+    [t("orderAssignee"), name("person", order.handler)],
+    [t("orderStage"), order.stage && name.of(type.stage?.find(({ id }) => id === order.stage) ?? { id: order.stage })],
     [t("orderCreated"), time(order.opened)],
     [t("orderDue"), deadline(order.due)],
     [t("orderUnitDue"), !order.answered && deadline(order.unit_due)],
@@ -107,10 +108,10 @@ function useRequester({ order: { reporter, concealed }, customer }: Http.OrderDe
     [
       t("orderSource"),
       isAgent && call && (
-        <div key="call" className="row">
+        <div key="call">
           <a href={linkTo.call(call)}>{t("orderViewCall")}</a>
           <div className="no-print">
-            <Attached path={`/api/v1/recordings/${encodeURIComponent(call)}`} name={t("orderPlayRecording")} />
+            <Recording key={call} id={call} />
           </div>
         </div>
       ),

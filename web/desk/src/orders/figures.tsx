@@ -4,14 +4,13 @@ import { Segmented } from "antd";
 import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
-import { useDesk } from "../context";
-import { useShown } from "../desk";
 import { ExportButton } from "../export-button";
-import { nameIn } from "../house";
+import { useNames } from "../names";
 import { Sheet, Vacant } from "../parts";
+import { useRead } from "../read";
 import type { Span } from "../reports/page";
 import { workbook } from "../reports/workbook";
-import { useAsked, useSetup } from "./asking";
+import { useSetup } from "./asking";
 import { Wrong } from "./parts";
 import { COUNTS, GROUPINGS, useWords } from "./words";
 
@@ -20,16 +19,16 @@ type When = "now" | "period_before" | "year_before";
 const COLUMNS = Object.keys(COUNTS) as Count[];
 
 export function OrderFigures({ span: { period, compare } }: { span: Span }) {
-  const { t, say, among, choice } = useWords();
+  const { t, say, choice } = useWords();
+  const name = useNames();
   const setup = useSetup();
-  const house = useShown(useDesk().directory.house);
   const [{ group }, setFilters] = useFilters();
   const by = (Object.keys(GROUPINGS) as Http.Grouping[]).find((name) => name === group) ?? "unit";
-  const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
-  const { answer, error } = useAsked<Http.OrderFigures>(`/api/v1/reports/orders?from=${period.from}&to=${period.to}&by=${by}&zone=${zone}`, 0);
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const { answer, error } = useRead("GET /reports/orders", { query: { from: period.from, to: period.to, by, zone } });
   const { groups = [], words = [], places = [] } = answer ?? {};
   const area = setup?.types.flatMap(({ field = [] }) => field).find(({ id }) => id === "area");
-  const named = (key: string) => (by === "area" && area ? choice(area, key) : by === "handler" ? nameIn(house, key) : among(by === "unit" ? setup?.units : by === "type" ? setup?.types : [], key));
+  const named = (key: string) => (by === "area" && area ? choice(area, key) : by === "handler" ? name("person", key) : by === "unit" ? name("unit", key) : by === "type" ? name("order_type", key) : key);
   const rows = [...groups.map((group) => [named(group.key) || t("orderWithout"), [group]] as const), [t("orderTotal"), groups] as const];
   const sum = (of: readonly Http.OrderGroup[], when: When, count: Count) => of.reduce((sum, group) => sum + group[when][count], 0);
   const spots = [[t("orderHotWords"), words], [t("orderHotPlaces"), places]] as const;

@@ -1,4 +1,4 @@
-// The search box and the filters above the table of work orders. On paper they are one line of text.
+// The tabs and the search box above the table of work orders, and its folded filters. On paper they are one line of text.
 
 import { Button, Input, Select } from "antd";
 import { type ReactNode, useEffect, useState } from "react";
@@ -6,6 +6,7 @@ import type { Http } from "tandem-client";
 
 import type { Filters } from "../address";
 import { DateRange } from "../date-range";
+import { useNames } from "../names";
 import { NARROWING, STATE_NAMES } from "./view";
 import { STATES, TRAYS, useWords } from "./words";
 
@@ -14,10 +15,12 @@ interface Props {
   tray: Http.Tray;
   filters: Filters;
   change: (changes: Filters) => void;
+  children: ReactNode;
 }
 
-export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
-  const { t, say, name } = useWords();
+export function FilterBar({ setup, tray, filters, change, children }: Props): ReactNode {
+  const { t, say } = useWords();
+  const name = useNames();
   const { q = "", created, from = "", to = "" } = filters;
   const [typed, setTyped] = useState(q);
   useEffect(() => setTyped(q), [q]);
@@ -25,9 +28,9 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
 
   const option = (value: string, label: string): { value: string; label: string } => ({ value, label });
   const selects = [
-    { key: "type", label: t("orderType"), options: setup.types.map((type) => option(type.id, name(type))) },
-    { key: "state", label: t("orderStatus"), options: STATE_NAMES.map((state) => option(state, say(STATES[state]))) },
-    { key: "unit", label: t("orderUnit"), options: setup.units.map((unit) => option(unit.id, name(unit))) },
+    { key: "type", label: t("orderType"), options: setup.types.map((type) => option(type.id, name.of(type))) },
+    { key: "state", label: t("status"), options: STATE_NAMES.map((state) => option(state, say(STATES[state]))) },
+    { key: "unit", label: t("orderUnit"), options: setup.units.map((unit) => option(unit.id, name.of(unit))) },
     {
       key: "major",
       label: t("orderPriority"),
@@ -59,7 +62,8 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
       <p className="only-print">
         {[say(TRAYS[tray]), q && t("search") + t("colon") + q, ...printed].filter(Boolean).join(" · ")}
       </p>
-      <div className="order-filters no-print" data-expanded={isExpanded}>
+      <div className="order-bar no-print">
+        {children}
         <Input.Search
           allowClear
           aria-label={t("orderSearchLabel")}
@@ -68,9 +72,20 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
           onChange={(event) => setTyped(event.target.value)}
           onSearch={(text) => change(text.trim() ? { q: text.trim(), tray: "all" } : { q: undefined })}
         />
-        <Button className="order-expand" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+        <Button
+          className={printed.length > 0 ? "is-on" : ""}
+          aria-expanded={isExpanded}
+          onClick={() => setExpanded(!isExpanded)}
+        >
           {t("orderFilters")} {printed.length > 0 && `(${printed.length})`}
         </Button>
+        {NARROWING.some((key) => filters[key]) && (
+          <Button type="link" onClick={() => change(Object.fromEntries(NARROWING.map((key) => [key, undefined])))}>
+            {t("clearFilters")}
+          </Button>
+        )}
+      </div>
+      <div className="order-filters no-print" hidden={!isExpanded}>
         {selects.map(({ key, label, options }) => (
           <Select<string | null>
             key={key}
@@ -91,11 +106,6 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
           onChange={(value) => choose("created", value)}
           custom={{ value: "dates", filters, onChange: change }}
         />
-        {NARROWING.some((key) => filters[key]) && (
-          <Button type="link" onClick={() => change(Object.fromEntries(NARROWING.map((key) => [key, undefined])))}>
-            {t("orderClearFilters")}
-          </Button>
-        )}
       </div>
     </>
   );

@@ -4,8 +4,9 @@ import { App, Button, Checkbox, Input, Radio, Select } from "antd";
 import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
-import { useDesk } from "../context";
-import { newId, ORDERS, useWork } from "./asking";
+import { useNames } from "../names";
+import { newId } from "../plain-http";
+import { useWrite } from "../write";
 import { Attach, Form, Wrong } from "./parts";
 import { useWords } from "./words";
 
@@ -26,12 +27,13 @@ const IS_NUMBER = /^[-+−]?[\d\s.,'’]+$/;
 
 /** Throws what is missing or mistyped, in the page's language. An order that is solved at once needs no fields. */
 export function useCheck(): (order: Http.NewOrder, types: Http.OrderType[]) => void {
-  const { t, name } = useWords();
+  const { t } = useWords();
+  const name = useNames();
   return (order, types) => {
     const problems = (types.find(({ id }) => id === order.type)?.field ?? []).map((field) => {
       const value = order.fields?.[field.id]?.normalize("NFKC").trim();
-      if (!value) return field.required && !order.answer?.trim() && t("orderRequired", { field: name(field) });
-      return field.holds === "number" && !IS_NUMBER.test(value) && t("orderNotNumber", { field: name(field) });
+      if (!value) return field.required && !order.answer?.trim() && t("orderRequired", { field: name.of(field) });
+      return field.holds === "number" && !IS_NUMBER.test(value) && t("orderNotNumber", { field: name.of(field) });
     });
     const message = [!order.text.trim() && t("orderRequired", { field: t("orderText") }), ...problems].filter(Boolean).join("\n");
     if (message) throw new Error(message);
@@ -39,7 +41,8 @@ export function useCheck(): (order: Http.NewOrder, types: Http.OrderType[]) => v
 }
 
 export function OrderFields({ types, order, change }: Props) {
-  const { t, name, choice } = useWords();
+  const { t, choice } = useWords();
+  const name = useNames();
   const { fields = {}, files = [], reporter = {} } = order;
   const asked = types.find(({ id }) => id === order.type)?.field ?? [];
   const without = (gone: string) => files.filter(({ hash }) => hash !== gone);
@@ -50,19 +53,19 @@ export function OrderFields({ types, order, change }: Props) {
     if (field.holds === "file") {
       return <Attach files={files.filter(({ hash }) => hash === value)} add={(file) => set(file.hash, [...without(value), file])} remove={(hash) => set("", without(hash))} />;
     }
-    if (!field.values?.length) return <Input aria-label={name(field)} type={field.holds === "date" ? "date" : "text"} inputMode={field.holds === "number" ? "decimal" : "text"} value={value} onChange={(event) => set(event.target.value)} />;
+    if (!field.values?.length) return <Input aria-label={name.of(field)} type={field.holds === "date" ? "date" : "text"} inputMode={field.holds === "number" ? "decimal" : "text"} value={value} onChange={(event) => set(event.target.value)} />;
     const options = field.values.map((value) => ({ value, label: choice(field, value) }));
-    return <Select aria-label={name(field)} allowClear showSearch={{ optionFilterProp: "label" }} popupMatchSelectWidth={false} value={value || null} options={options} onChange={(value: string) => set(value)} />;
+    return <Select aria-label={name.of(field)} allowClear showSearch={{ optionFilterProp: "label" }} popupMatchSelectWidth={false} value={value || null} options={options} onChange={(value: string) => set(value)} />;
   }
   return (
     <>
-      <Radio.Group aria-label={t("orderType")} value={order.type} options={types.map((type) => ({ value: type.id, label: name(type) }))} onChange={(event) => change({ ...order, type: event.target.value as string })} />
+      <Radio.Group aria-label={t("orderType")} value={order.type} options={types.map((type) => ({ value: type.id, label: name.of(type) }))} onChange={(event) => change({ ...order, type: event.target.value as string })} />
       <div className="order-field">
         {t("orderText")} *
         <Input.TextArea aria-label={t("orderText")} autoFocus aria-required rows={3} value={order.text} onFocus={({ target }) => target.setSelectionRange(order.text.length, order.text.length)} onChange={(event) => change({ ...order, text: event.target.value })} />
       </div>
       <div className="order-fields">
-        {asked.map((field) => <div key={field.id} className="order-field">{name(field)}{field.required && " *"}{control(field)}</div>)}
+        {asked.map((field) => <div key={field.id} className="order-field">{name.of(field)}{field.required && " *"}{control(field)}</div>)}
         {([["name", "name"], ["phone", "orderPhone"], ["email", "orderEmail"]] as const).map(([key, label]) => (
           <label key={key} className="order-field">{t(label)}<Input value={reporter[key] ?? ""} onChange={(event) => change({ ...order, reporter: { ...reporter, [key]: event.target.value } })} /></label>
         ))}
@@ -83,16 +86,15 @@ export function OrderFields({ types, order, change }: Props) {
 export const blank = (setup: Http.OrderSetup): Http.NewOrder => ({ type: setup.may_open[0] ?? "", text: "", reference: newId() });
 
 export function NewOrder({ setup, order, change, close }: Omit<Props, "types"> & { setup: Http.OrderSetup; close: (opened?: number) => void }) {
-  const { api } = useDesk();
   const { t } = useWords();
   const { message } = App.useApp();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const types = setup.types.filter(({ id }) => setup.may_open.includes(id));
   const { files = [] } = order;
   const check = useCheck();
-  const send = () => does(async () => {
+  const send = () => run(async (call) => {
     check(order, types);
-    const { number } = await api.ask<Http.OrderResult>(ORDERS, { method: "POST", json: fitted(order, types) });
+    const { number } = await call("POST /orders", { json: fitted(order, types) });
     void message.success(t("orderOpened", { number }));
     close(number);
   });

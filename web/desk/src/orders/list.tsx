@@ -8,10 +8,8 @@ import type { Http } from "tandem-client";
 import { type Filters, useFilters } from "../address";
 import { useDesk } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
-import { type Fetched, useGet } from "../query";
-import type { Page } from "../records";
+import { type Read, useRead } from "../read";
 import { TabBar } from "../tab-bar";
-import { ORDERS } from "./asking";
 import { BulkActions } from "./bulk";
 import { FilterBar } from "./filters";
 import { Wrong } from "./parts";
@@ -27,35 +25,33 @@ const COUNTS_THROTTLE_MS = 2_000;
 interface Props {
   setup: Http.OrderSetup;
   view: View;
-  list: Fetched<Page<Http.WorkOrder>>;
+  list: Read<Http.PageOfWorkOrder>;
   /** The order that covers the list. */
   opened: number | undefined;
   pathOf: (what: number | string) => string;
-  changed: () => void;
 }
 
 function counted(count: number): string {
   return count.toLocaleString("en") + (count >= COUNTED_MAX ? "+" : "");
 }
 
-export function OrderList({ setup, view, list, opened, pathOf, changed }: Props): ReactNode {
+export function OrderList({ setup, view, list, opened, pathOf }: Props): ReactNode {
   const { role } = useDesk().person;
   const { t, say } = useWords();
   const navigate = useNavigate();
   const [filters, setFilters] = useFilters();
   const isSearch = Boolean(filters["q"]);
-  const countsRead = useGet<Http.TrayCounts>(isSearch ? undefined : `${ORDERS}/counts?${view.narrowing}`, {
-    after: ({ subject }) => subject === "orders",
+  const countsRead = useRead("GET /orders/counts", isSearch ? undefined : { query: view.narrowing }, {
     throttleMs: COUNTS_THROTTLE_MS,
     keepsPrevious: true,
   });
-  const counts = isSearch ? undefined : countsRead.answer;
+  const counts = countsRead.answer;
   const rows = list.answer?.items.slice(0, view.pageSize);
   const hasMore = (list.answer?.items.length ?? 0) > view.pageSize;
 
   // A selection belongs to one page of one view, so that no action reaches a row that is not shown.
   const [selection, setSelection] = useState({ query: "", numbers: [] as number[] });
-  const query = pageQuery(view);
+  const query = JSON.stringify(pageQuery(view));
   const selected =
     (selection.query === query && rows?.filter(({ number }) => selection.numbers.includes(number))) || [];
   const select = (numbers: number[]): void => setSelection({ query, numbers });
@@ -78,9 +74,6 @@ export function OrderList({ setup, view, list, opened, pathOf, changed }: Props)
   return (
     <div data-testid="orders">
       <Head title={t("orders")}>
-        <div className="no-print order-tabs">
-          <TabBar label={t("orderLists")} value={view.tray} tabs={tabs} onChange={(tray) => change({ tray })} />
-        </div>
         <span className="row no-print order-tools">
           <SavedViews />
           <Dropdown trigger={["click"]} autoFocus menu={{ items: more }}>
@@ -94,17 +87,18 @@ export function OrderList({ setup, view, list, opened, pathOf, changed }: Props)
         </span>
       </Head>
       <Sheet>
-        <FilterBar setup={setup} tray={view.tray} filters={filters} change={change} />
+        <FilterBar setup={setup} tray={view.tray} filters={filters} change={change}>
+          <TabBar label={t("orderLists")} value={view.tray} tabs={tabs} onChange={(tray) => change({ tray })} />
+        </FilterBar>
         <Wrong error={list.error ?? countsRead.error} />
         {!rows && !list.error && <Spin />}
         {rows?.length === 0 && (
-          <Vacant title={t(isSearch || `${view.narrowing}` ? "orderNoMatch" : "orderNone")}>
+          <Vacant title={t(isSearch || Object.keys(view.narrowing).length > 0 ? "orderNoMatch" : "orderNone")}>
             {view.tray !== "all" && <Button onClick={() => change({ tray: "all" })}>{t("orderShowAll")}</Button>}
           </Vacant>
         )}
         {rows && rows.length > 0 && (
           <OrderTable
-            setup={setup}
             view={view}
             rows={rows}
             opened={opened}
@@ -118,7 +112,7 @@ export function OrderList({ setup, view, list, opened, pathOf, changed }: Props)
           <Pager view={view} shown={rows.length} total={counts?.[view.tray]} hasMore={hasMore} change={change} />
         )}
       </Sheet>
-      <BulkActions setup={setup} selected={selected} select={select} changed={changed} />
+      <BulkActions setup={setup} selected={selected} select={select} changed={isSearch ? list.again : undefined} />
     </div>
   );
 }
@@ -157,10 +151,10 @@ function Pager({ view: { page, pageSize, sort }, shown, total, hasMore, change }
           onChange={(size) => change({ rows: String(size) })}
         />
         <Button disabled={page === 1} onClick={() => turnTo(page - 1)}>
-          {t("orderPreviousPage")}
+          {t("previousPage")}
         </Button>
         <Button disabled={!sort || !hasMore} onClick={() => turnTo(page + 1)}>
-          {t("orderNextPage")}
+          {t("nextPage")}
         </Button>
       </span>
     </div>

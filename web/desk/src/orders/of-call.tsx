@@ -11,11 +11,13 @@ import { DraftList } from "../agent/draft-list";
 import { useShortcuts } from "../bar/shortcuts";
 import { useDesk } from "../context";
 import { customerOf, type Call } from "../floor";
+import { useForm } from "../form";
+import { useNames } from "../names";
 import { Sheet } from "../parts";
-import type { Page } from "../records";
+import { useRead } from "../read";
 import { appended, confirmedSummary } from "../transcripts/confirmed";
 import { OF_SPEECH, utterancesOf } from "../transcripts/dialogue";
-import { ORDERS, useAsked, useDraft, useSetup } from "./asking";
+import { useSetup } from "./asking";
 import { blank, NewOrder } from "./form";
 import { Order } from "./order";
 import { Lines } from "./parts";
@@ -34,8 +36,9 @@ function ownerOf(call: Call): string {
 export default function OrdersOfCall({ call, written, known }: { call: Call | undefined; written: Call | undefined; known: KnownCaller | undefined }) {
   const { notes } = useDesk();
   const { t } = useWords();
+  const name = useNames();
   const setup = useSetup();
-  const [drafts = {}, setDrafts] = useDraft<Record<string, Http.NewOrder>>("call-orders");
+  const { value: drafts, set: setDrafts } = useForm<Record<string, Http.NewOrder>>({ name: "call-orders", saved: {} });
   // A draft that was opened by hand closes when the next call is answered.
   const [chosen, setChosen] = useState<{ owner: string; during: string | undefined }>();
   const choose = (owner: string) => setChosen({ owner, during: written?.id });
@@ -47,7 +50,8 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
   const [shown, setShown] = useState<number>();
   const who = call && customerOf(call);
   const phone = who?.number === "anonymous" ? "" : (who?.number ?? "");
-  const theirs = useAsked<Page<Http.WorkOrder>>(phone && setup?.types.length ? `${ORDERS}?limit=20&phone=${encodeURIComponent(phone)}&for_customer=${known?.customer?.id ?? ""}` : undefined, 0);
+  // The access log records each search by a number, so only a new call and this agent's own work repeat it.
+  const theirs = useRead("GET /orders", phone && setup?.types.length ? { query: { limit: 20, phone, for_customer: known?.customer?.id ?? "" } } : undefined, { isFrozen: true });
   useEffect(() => (setShown(undefined), theirs.again()), [call?.id]);
 
   // A draft that is begun later takes the summary from the note.
@@ -63,7 +67,7 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
     if (drafts[ownerOf(call)]) return;
     const learnt = Object.fromEntries(Object.entries(call.variables ?? {}).filter(([key, value]) => value && !KNOWN.test(key) && !OF_SPEECH.includes(key)));
     const said = utterancesOf(call.variables).join(" / ");
-    const context = { [t("number")]: call.called, ...(call.queue ? { [t("queue")]: call.queueName ?? call.queue } : {}), ...(said ? { [t("transcriptDialogue")]: said } : {}), ...learnt };
+    const context = { [t("number")]: call.called, ...(call.queue ? { [t("queue")]: call.queueName ?? name("queue", call.queue) } : {}), ...(said ? { [t("transcriptDialogue")]: said } : {}), ...learnt };
     const type = setup.may_open.find((id) => id === learnt["order_type"]);
     const order = {
       ...blank(setup), ...(type ? { type } : {}), text: notes.about(call).text, fields: { account: known?.customer?.account ?? "", ...learnt },
@@ -90,7 +94,7 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
         )}
         {(mayBegin || orders.length > 0 || others.length > 0) && (
           <Sheet title={t("orders")} extra={mayBegin && <Button onClick={begin}>{t("orderNewKeys")}</Button>}>
-            <Lines orders={orders} setup={setup} show={setShown} shown={shown} more={({ answer }) => answer && <p className="order-said">{answer}</p>} />
+            <Lines orders={orders} show={setShown} shown={shown} more={({ answer }) => answer && <p className="order-said">{answer}</p>} />
             <DraftList drafts={others.map(([key, order]) => ({ key, title: t("orderDraftFor", { who: nameOf(order) }), open: () => choose(key) }))} />
           </Sheet>
         )}

@@ -1,14 +1,14 @@
 // One work order: its description and files, the actions, its details and its history.
 
 import { Button, Spin } from "antd";
-import type { ReactNode } from "react";
+import { type ReactNode, useEffect, useRef } from "react";
 import type { Http } from "tandem-client";
 
 import { OrderFax } from "../fax/order";
+import { useNames } from "../names";
 import { Sheet, When } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import { Sale } from "../sales/sale";
-import { ORDERS } from "./asking";
 import { Details } from "./details";
 import { History } from "./history";
 import { Attached, Lines, Marks, Wrong } from "./parts";
@@ -24,17 +24,18 @@ interface Props {
   setup: Http.OrderSetup;
   /** Shows another order, or none. */
   show: (number?: number) => void;
-  changed: () => void;
+  /** For a list beside it that does not follow changes by itself. */
+  changed?: (() => void) | undefined;
 }
 
 export function Order({ number, setup, show, changed }: Props): ReactNode {
-  const { t, say, name, content } = useWords();
-  const {
-    answer: detail,
-    error,
-    again,
-  } = useGet<Http.OrderDetail>(`${ORDERS}/${number}`, {
-    after: ({ subject, about }) => subject === "orders" && about === number,
+  const { t, say, content } = useWords();
+  const name = useNames();
+  const { answer: detail, error } = useRead("GET /orders/{order}", { path: { order: number } });
+  const seen = useRef<number>(undefined);
+  useEffect(() => {
+    if (seen.current && seen.current !== detail?.order.version) changed?.();
+    seen.current = detail?.order.version;
   });
   const close = (
     <Button type="text" className="order-close" aria-label={t("orderBack")} onClick={() => show()}>
@@ -51,17 +52,10 @@ export function Order({ number, setup, show, changed }: Props): ReactNode {
   const withFiles = [order, ...family.filter((other) => other.merged_into)];
   const files = [...new Map(withFiles.flatMap(({ files }) => files.map((file) => [file.hash, file]))).values()];
   const pictures = files.filter(({ name }) => /\.(png|jpe?g|gif|webp)$/i.test(name)).slice(0, PICTURES_MAX);
-
-  function done(verb?: Http.Verb): void {
-    changed();
-    // A unit no longer sees an order that it has returned.
-    if (verb === "return") show();
-    else again();
-  }
   return (
     <Sheet
       data-testid="order"
-      title={`${number} · ${name(detail.type)}`}
+      title={`${number} · ${name.of(detail.type)}`}
       extra={
         <>
           <Marks order={order} />
@@ -71,30 +65,27 @@ export function Order({ number, setup, show, changed }: Props): ReactNode {
     >
       <div className="order-detail">
         <div className="stack">
-          {order.source === "sales" ? (
-            <Sale work={order} changed={done} />
-          ) : (
-            <p className="order-text">{content(order.text)}</p>
-          )}
+          {order.source === "sales" ? <Sale work={order} /> : <p className="order-text">{content(order.text)}</p>}
           {files.map((file) => (
             <Attached
               key={file.hash}
-              path={`${ORDERS}/${number}/files/${file.hash}`}
+              route="GET /orders/{order}/files/{hash}"
+              input={{ path: { order: number, hash: file.hash } }}
               name={file.name}
               atOnce={pictures.includes(file)}
             />
           ))}
         </div>
-        <Details detail={detail} setup={setup} show={show} />
+        <Details detail={detail} show={show} />
         <div className="stack">
           <div className="stack no-print">
-            <Verbs detail={detail} setup={setup} show={show} done={done} />
+            <Verbs detail={detail} setup={setup} show={show} />
             <OrderFax key={number} detail={detail} files={files} />
           </div>
           {family.length > 0 && (
             <div>
               <h3>{t("orderFamily")}</h3>
-              <Lines orders={family} setup={setup} show={show} />
+              <Lines orders={family} show={show} />
             </div>
           )}
           <Replies detail={detail} />

@@ -13,10 +13,8 @@ import type { Http } from "tandem-client";
 import { useFilters, useNavigateIfShown, usePathParts } from "../address";
 import { useDesk, useText } from "../context";
 import { Head, Vacant } from "../parts";
-import { refresh, useGet } from "../query";
-import type { Page } from "../records";
+import { useRead } from "../read";
 import { roleIn } from "../rights";
-import { ORDERS } from "./asking";
 import { CreateOrder } from "./create";
 import { Exchange } from "./exchange";
 import { OrderList } from "./list";
@@ -27,9 +25,7 @@ import { pageQuery, viewOf } from "./view";
 export default function OrdersPage(): ReactNode {
   const { person } = useDesk();
   const { t } = useText();
-  const { answer: setup, error } = useGet<Http.OrderSetup>(`${ORDERS}/setup`, {
-    after: ({ subject, about }) => subject === "orders" && about === 0,
-  });
+  const { answer: setup, error } = useRead("GET /orders/setup", {});
   if (setup) {
     return (
       <div className="orders-page">
@@ -49,11 +45,6 @@ export default function OrdersPage(): ReactNode {
   return error ? <Wrong error={error} /> : <Spin />;
 }
 
-function refreshList(): void {
-  void refresh(`${ORDERS}?`);
-  void refresh(`${ORDERS}/counts`);
-}
-
 function Orders({ setup }: { setup: Http.OrderSetup }): ReactNode {
   const { t } = useText();
   const [part] = usePathParts();
@@ -61,11 +52,9 @@ function Orders({ setup }: { setup: Http.OrderSetup }): ReactNode {
   const search = new URLSearchParams(useLocation().search);
   const navigate = useNavigateIfShown();
   const view = viewOf(filters);
-  const list = useGet<Page<Http.WorkOrder>>(`${ORDERS}?${pageQuery(view)}`, {
-    // The access log records each search, so none is repeated automatically.
-    after: ({ subject }) => subject === "orders" && !filters["q"],
-    keepsPrevious: true,
-  });
+  // The access log records each search, so only this person's own work repeats it.
+  const isFrozen = Boolean(filters["q"]);
+  const list = useRead("GET /orders", { query: pageQuery(view) }, { keepsPrevious: true, isFrozen });
   search.delete("customer");
   const pathOf = (what?: number | string): string =>
     `/orders${what ? `/${what}` : ""}${`?${search}`.replace(/^\?$/, "")}`;
@@ -77,7 +66,7 @@ function Orders({ setup }: { setup: Http.OrderSetup }): ReactNode {
   return (
     <>
       <div hidden={isCovered}>
-        <OrderList setup={setup} view={view} list={list} opened={number} pathOf={pathOf} changed={refreshList} />
+        <OrderList setup={setup} view={view} list={list} opened={number} pathOf={pathOf} />
       </div>
       {isCovered && (
         <Head title={t("orders")}>
@@ -97,7 +86,9 @@ function Orders({ setup }: { setup: Http.OrderSetup }): ReactNode {
           </span>
         </Head>
       )}
-      {number && <Order key={number} number={number} setup={setup} show={show} changed={refreshList} />}
+      {number && (
+        <Order key={number} number={number} setup={setup} show={show} changed={isFrozen ? list.again : undefined} />
+      )}
       {part === "files" && <Exchange setup={setup} query={view.query} />}
       {part === "new" && (
         <CreateOrder

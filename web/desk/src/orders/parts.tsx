@@ -9,9 +9,11 @@ import type { Http } from "tandem-client";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import type { Colour } from "../frame/theme";
+import { useNames } from "../names";
 import { Mark, When } from "../parts";
 import { save } from "../reports/workbook";
-import { useWork } from "./asking";
+import type { Route, Takes } from "../routes";
+import { useWrite } from "../write";
 import { STATES, useWords } from "./words";
 
 const FILE_BYTES_MAX = 25 << 20;
@@ -44,23 +46,23 @@ export function Flags({ order }: { order: Http.WorkOrder }) {
 
 interface Listed {
   orders: Http.WorkOrder[];
-  setup: Http.OrderSetup;
   show: (number: number) => void;
   shown?: number | undefined;
   more?: (order: Http.WorkOrder) => ReactNode;
 }
 
-export function Lines({ orders, setup, show, shown, more }: Listed) {
-  const { t, among, content } = useWords();
+export function Lines({ orders, show, shown, more }: Listed) {
+  const { t, content } = useWords();
+  const name = useNames();
   return (
     <ul className="order-lines">
       {orders.map((order) => (
         <li key={order.number}>
           <button type="button" aria-current={order.number === shown} onClick={() => show(order.number)}>
-            <span className="row"><b className="number">{order.number}</b>{among(setup.types, order.type)}<Marks order={order} /></span>
+            <span className="row"><b className="number">{order.number}</b>{name("order_type", order.type)}<Marks order={order} /></span>
             <span className="order-short">{content(order.text)}</span>
             <span className="row soft small">
-              {order.unit && <span>{among(setup.units, order.unit)}</span>}
+              {order.unit && <span>{name("unit", order.unit)}</span>}
               {!order.answered && <span>{t("orderDue")} <When at={order.next_due} /></span>}
             </span>
           </button>
@@ -86,7 +88,7 @@ export function useUpload(): (file: File) => Promise<Http.Attachment> {
   const { t } = useText();
   return async (file) => {
     if (file.size > FILE_BYTES_MAX) throw new Error(t("orderTooLarge", { name: file.name }));
-    const { hash } = await api.ask<Http.StoredFile>("/api/v1/files", { method: "POST", body: file, within: UPLOAD_WITHIN_MS });
+    const { hash } = await api.call("POST /files", { body: file }, { timeoutMs: UPLOAD_WITHIN_MS });
     return { hash, name: file.name };
   };
 }
@@ -95,11 +97,11 @@ export function useUpload(): (file: File) => Promise<Http.Attachment> {
 export function Attach({ files, add, remove }: { files: Http.Attachment[]; add: (file: Http.Attachment) => void; remove: (hash: string) => void }) {
   const upload = useUpload();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [come, setCome] = useState<Http.Attachment>();
   // By the form as it is now: people go on typing meanwhile.
   useEffect(() => void (come && files.every(({ hash }) => hash !== come.hash) && add(come)), [come]);
-  const take = (file: File) => does(async () => setCome(await upload(file)));
+  const take = (file: File) => run(async () => setCome(await upload(file)));
   return (
     <div className="row" aria-busy={isBusy}>
       <Pick label={t("orderAttach")} isBusy={isBusy} take={take} />
@@ -125,13 +127,13 @@ export function Form({ send, children }: { send: () => void; children: ReactNode
 export const isVoiceNote = (name: string) => name.startsWith("voice-note.");
 
 /** Pictures, sound and video are shown, by what the node found in them. Everything else is saved. `atOnce`: without a click. */
-export function Attached({ path, name, atOnce = false }: { path: string; name: string; atOnce?: boolean }) {
+export function Attached<R extends Route>({ route, input, name, atOnce = false }: { route: R; input: Takes<R>; name: string; atOnce?: boolean }) {
   const { api } = useDesk();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [shown, setShown] = useState<{ file: Blob; kind: string; at: string }>();
   useEffect(() => () => shown && URL.revokeObjectURL(shown.at), [shown]);
-  const open = (isClicked: boolean) => does(async () => {
-    const file = shown?.file ?? (await api.file(path));
+  const open = (isClicked: boolean) => run(async () => {
+    const file = shown?.file ?? (await api.download(route, input));
     // What a browser has recorded is in the container of a video.
     const kind = file.type.replace(/^video/, isVoiceNote(name) ? "audio" : "video").split("/")[0]!;
     if (!shown && ["image", "audio", "video"].includes(kind)) setShown({ file, kind, at: URL.createObjectURL(file) });

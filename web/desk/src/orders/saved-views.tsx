@@ -7,14 +7,13 @@ import type { Http } from "tandem-client";
 
 import { type Filters, useFilters } from "../address";
 import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
-import { refresh, useGet } from "../query";
+import { useRead } from "../read";
 import { roleIn } from "../rights";
-import { ORDERS, useWork } from "./asking";
+import type { Call } from "../routes";
+import { useWrite } from "../write";
 import { Form, Wrong } from "./parts";
 import { savedFilters } from "./view";
 
-const VIEWS = `${ORDERS}/views`;
 const NAME_CHARACTERS_MAX = 60;
 
 function searchOf(filters: Filters = {}): string {
@@ -26,27 +25,25 @@ function keyOf({ name, shared }: Http.SavedView): string {
 }
 
 export function SavedViews(): ReactNode {
-  const { api, person } = useDesk();
+  const { person } = useDesk();
   const { t } = useText();
-  const { modal, message } = App.useApp();
+  const { modal } = App.useApp();
+  const { run } = useWrite();
   const navigate = useNavigate();
   const [filters] = useFilters();
-  const { answer: views = [], error, again } = useGet<Http.SavedView[]>(VIEWS);
+  const { answer: views = [], error } = useRead("GET /orders/views", {});
   const [isSaving, setSaving] = useState(false);
   const canShare = ["supervisor", "administrator"].includes(roleIn(person, "work-orders"));
   const current = views.filter((view) => searchOf(view.filters) === searchOf(filters));
 
-  function remove(view: Http.SavedView): void {
+  function remove({ name, shared = false }: Http.SavedView): void {
     modal.confirm({
-      title: t("orderViewDelete", { name: view.name }),
-      content: view.shared && t("orderViewDeleteShared"),
+      title: t("orderViewDelete", { name }),
+      content: shared && t("orderViewDeleteShared"),
       okText: t("orderDelete"),
       okButtonProps: { danger: true },
       cancelText: t("cancel"),
-      onOk: () =>
-        api
-          .ask(`${VIEWS}?${keyOf(view)}`, { method: "DELETE" })
-          .then(again, (error) => void message.error(wrong(error))),
+      onOk: () => run((call) => call("DELETE /orders/views", { query: { name, shared } })),
     });
   }
   const groups = [true, false].map((shared) => ({
@@ -75,15 +72,10 @@ export function SavedViews(): ReactNode {
         onClick: () => remove(view),
       })),
   ];
-  const label = current[0] ? t("orderViewNamed", { name: current[0].name }) : t("orderViews");
+  const label = current[0] ? t("orderViewNamed", { name: current[0].name }) : t("views");
   return (
     <>
-      <Dropdown
-        trigger={["click"]}
-        autoFocus
-        menu={{ items, className: "order-views" }}
-        onOpenChange={(isOpen) => isOpen && again()}
-      >
+      <Dropdown trigger={["click"]} autoFocus menu={{ items, className: "order-views" }}>
         <Button title={label}>
           <span className="order-short order-view-name">{label}</span>
         </Button>
@@ -101,21 +93,19 @@ interface SaveProps {
 }
 
 function SaveView({ views, filters, canShare, close }: SaveProps): ReactNode {
-  const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [name, setName] = useState("");
   const [shared, setShared] = useState(false);
   const view = { name: name.trim(), shared, filters: savedFilters(filters) };
-  async function save(): Promise<void> {
+  async function save(call: Call): Promise<void> {
     if (!view.name) throw new Error(t("orderRequired", { field: t("orderViewName") }));
-    await api.ask(VIEWS, { method: "PUT", json: view });
-    await refresh(VIEWS);
+    await call("PUT /orders/views", { json: view });
     close();
   }
   return (
     <Modal open title={t("orderViewSaveTitle")} footer={null} mask={{ closable: false }} onCancel={close}>
-      <Form send={() => does(save)}>
+      <Form send={() => run(save)}>
         <div className="order-field">
           {t("orderViewName")}
           <Input

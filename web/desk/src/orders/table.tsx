@@ -5,6 +5,7 @@ import { type MouseEvent, type ReactNode, useEffect, useRef } from "react";
 import type { Http } from "tandem-client";
 
 import type { Filters } from "../address";
+import { useNames } from "../names";
 import type { Key } from "../text";
 import { Flags, Status } from "./parts";
 import type { View } from "./view";
@@ -14,7 +15,7 @@ const COLUMNS: { name: string; title: Key; sort?: Http.OrderSort }[] = [
   { name: "number", title: "orderNumber", sort: "number" },
   { name: "text", title: "orderText" },
   { name: "type", title: "orderType", sort: "type" },
-  { name: "state", title: "orderStatus", sort: "state" },
+  { name: "state", title: "status", sort: "state" },
   { name: "unit", title: "orderUnit", sort: "unit" },
   { name: "due", title: "orderNextDue", sort: "due" },
   { name: "created", title: "orderCreated" },
@@ -24,7 +25,6 @@ const COLUMNS: { name: string; title: Key; sort?: Http.OrderSort }[] = [
 const EXCERPT_MAX = 300;
 
 interface Props {
-  setup: Http.OrderSetup;
   view: View;
   rows: Http.WorkOrder[];
   opened: number | undefined;
@@ -34,8 +34,9 @@ interface Props {
   select: (numbers: number[]) => void;
 }
 
-export function OrderTable({ setup, view, rows, opened, pathOf, change, selected, select }: Props): ReactNode {
-  const { t, among, shortTime, content } = useWords();
+export function OrderTable({ view, rows, opened, pathOf, change, selected, select }: Props): ReactNode {
+  const { t, shortTime, content } = useWords();
+  const name = useNames();
   const numbers = rows.map(({ number }) => number);
   const table = useRef<HTMLTableElement>(null);
   const lastOpened = useRef(opened);
@@ -58,17 +59,17 @@ export function OrderTable({ setup, view, rows, opened, pathOf, change, selected
     if ((target as Element).closest("a, .order-tick") || getSelection()?.toString()) return;
     currentTarget.querySelector("a")?.click();
   }
-  function heading({ name, title, sort }: (typeof COLUMNS)[number]): ReactNode {
+  function heading({ name: column, title, sort }: (typeof COLUMNS)[number]): ReactNode {
     if (!sort)
       return (
-        <th key={name} className={`order-col-${name}`}>
+        <th key={column} className={`order-col-${column}`}>
           {t(title)}
         </th>
       );
     const direction = view.isDescending ? "descending" : "ascending";
     const isSorted = sort === view.sort;
     return (
-      <th key={name} className={`order-col-${name}`} aria-sort={isSorted ? direction : "none"}>
+      <th key={column} className={`order-col-${column}`} aria-sort={isSorted ? direction : "none"}>
         <button
           type="button"
           onClick={() => change({ sort, descending: isSorted && !view.isDescending ? "true" : undefined })}
@@ -97,7 +98,7 @@ export function OrderTable({ setup, view, rows, opened, pathOf, change, selected
         <tbody>
           {rows.map((order) => {
             const { number } = order;
-            const [type, unit] = [among(setup.types, order.type), order.unit ? among(setup.units, order.unit) : ""];
+            const [type, unit] = [name("order_type", order.type), name("unit", order.unit)];
             const text = content(order.text).slice(0, EXCERPT_MAX);
             return (
               <tr key={number} data-order={number} data-selected={selected.includes(number)} onClick={openRow}>

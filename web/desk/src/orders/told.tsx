@@ -15,7 +15,7 @@ export default function Told() {
     const change = changes.get().filter(({ subject, asks_you }) => subject === "orders" && asks_you).at(-1);
     if (!change || location.hash.split("?")[0] === `#/orders/${change.about}`) return;
     const title = t("orderTold", { number: change.about, what: say(STEPS[change.what]) });
-    notification.open({ key: "order", title, role: "status", placement: "bottomLeft", description: <a href={`#/orders/${change.about}`}>{t("orderShow")}</a> });
+    notification.open({ key: "order", title, role: "status", description: <a href={`#/orders/${change.about}`}>{t("orderShow")}</a> });
     if (desk.isHolder && document.hidden && window.Notification?.permission === "granted") new Notification(title, { tag: "order" });
   }));
   return null;

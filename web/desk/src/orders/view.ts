@@ -3,6 +3,9 @@
 import type { Http } from "tandem-client";
 
 import type { Filters } from "../address";
+import type { Takes } from "../routes";
+
+export type Query = NonNullable<Takes<"GET /orders">["query"]>;
 
 export const TRAY_NAMES: Http.Tray[] = ["inbox", "due", "back", "open", "all"];
 export const STATE_NAMES: Http.OrderState[] = [
@@ -31,9 +34,9 @@ export interface View {
   page: number;
   pageSize: number;
   /** The parameters for counting, which the API does not do for a search. */
-  narrowing: URLSearchParams;
+  narrowing: Query;
   /** The parameters for all pages. */
-  query: URLSearchParams;
+  query: Query;
 }
 
 /** Local midnight, some days after a date. */
@@ -47,9 +50,8 @@ function createdWithin({ created, from, to }: Filters, now: Date): { from: numbe
   return { from: midnight(new Date(`${from}T00:00`), 0), to: midnight(new Date(`${to}T00:00`), 1) };
 }
 
-function parameters(values: Record<string, string | number | boolean | undefined>): URLSearchParams {
-  const given = Object.entries(values).filter(([, value]) => value);
-  return new URLSearchParams(given.map(([name, value]) => [name, String(value)]));
+function parameters(values: Record<string, string | number | boolean | undefined>): Query {
+  return Object.fromEntries(Object.entries(values).filter(([, value]) => value));
 }
 
 export function viewOf(filters: Filters, now: Date = new Date()): View {
@@ -72,8 +74,8 @@ export function viewOf(filters: Filters, now: Date = new Date()): View {
 }
 
 /** Asks for one row more than the page has, which tells whether another page follows. */
-export function pageQuery({ query, page, pageSize }: View): string {
-  return `${query}&${parameters({ limit: pageSize + 1, offset: (page - 1) * pageSize })}`;
+export function pageQuery({ query, page, pageSize }: View): Query {
+  return { ...query, ...parameters({ limit: pageSize + 1, offset: (page - 1) * pageSize }) };
 }
 
 /** What a saved view keeps of the address, in a fixed order so that two views can be compared. */

@@ -83,21 +83,13 @@ export const COUNTS: Record<keyof Http.OrderCounts, Pair> = {
   rated: ["Rated", "已评价"], satisfied: ["Satisfied", "满意"],
 };
 
-interface Named {
-  id: string;
-  name?: string | null;
-  name_zh?: string | null;
-}
-
-/** These words, and the names that were configured, in the language of the page. */
+/** These words in the language of the page. */
 export function useWords() {
   const { t, language } = useText();
   const isChinese = language === "zh";
-  const name = (of: Named) => (isChinese && of.name_zh) || of.name || of.id;
   return {
-    t, name,
+    t,
     say: (pair: Pair | undefined) => pair?.[isChinese ? 1 : 0] ?? "",
-    among: (all: Named[] | undefined, id: string) => name(all?.find((of) => of.id === id) ?? { id }),
     choice: (field: Http.OrderField, value: string) => (isChinese && field.values_zh?.[field.values?.indexOf(value) ?? -1]) || value,
     content: (text: string) => (text === ERASED ? t("orderErased") : text),
     shortTime: (at: number) => {

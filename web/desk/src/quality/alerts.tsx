@@ -2,7 +2,7 @@
 
 import { App } from "antd";
 import { useEffect } from "react";
-import type { Change, Http } from "tandem-client";
+import type { Change } from "tandem-client";
 
 import { linkTo } from "../address";
 import { useDesk, useText } from "../context";
@@ -30,7 +30,6 @@ export default function Alerts(): null {
         title,
         description,
         role: "status",
-        placement: "bottomLeft",
         ...(isUrgent ? { duration: 30 } : {}),
       });
       if (desk.isHolder && document.hidden && window.Notification?.permission === "granted")
@@ -39,9 +38,8 @@ export default function Alerts(): null {
     async function hear({ subject, what, about }: Change): Promise<void> {
       const news = NEWS[`${subject} ${what}`];
       if (news) return tell(subject, t(news[0]), news[1](about), what === "surge");
-      const { name, evidence, kind, contact } = await desk.api.ask<Http.QualityFinding>(
-        `/api/v1/quality/findings/${about}`,
-      );
+      const path = { finding: about };
+      const { name, evidence, kind, contact } = await desk.api.call("GET /quality/findings/{finding}", { path });
       const agent = await desk.directory.nameOf(evidence.agent);
       tell("finding", t("qaToldFound", { rule: name, agent }), linkTo.inspected(kind, contact), true);
     }

@@ -1,17 +1,14 @@
-// The paths of quality inspection, and the names that its pages show.
+// The words of quality inspection, and what its pages offer to choose.
 
-import type { Change, Http } from "tandem-client";
+import type { Http } from "tandem-client";
 
 import { useDesk } from "../context";
 import type { Colour } from "../frame/theme";
-import { nameIn } from "../house";
 import type { Option } from "../inbox/settings/fields";
-import { type Fetched, useGet } from "../query";
+import { useNames } from "../names";
+import { useRead } from "../read";
 import { isAtLeast } from "../rights";
-import { useShown } from "../shown";
 import type { Key } from "../text";
-
-export const QUALITY = "/api/v1/quality";
 
 export const KINDS: Record<Http.ContactKind, Key> = {
   call: "qaCall",
@@ -35,12 +32,6 @@ export const FINDING_STATES: Record<Http.FindingState, [Key, Colour]> = {
   overruled: ["qaOverruled", "away"],
 };
 
-export const isOfQuality = ({ subject }: Change): boolean => subject === "quality";
-
-export function useQuality<T>(path: string | undefined): Fetched<T> {
-  return useGet<T>(path && `${QUALITY}/${path}`, { after: isOfQuality });
-}
-
 export interface Choices {
   isReviewer: boolean;
   known: Http.QualityChoices | undefined;
@@ -51,23 +42,18 @@ export interface Choices {
   courses: Option[];
 }
 
-export function optionsOf(names: Record<string, string> = {}): Option[] {
-  return Object.entries(names).map(([value, label]) => ({ value, label }));
-}
-
 export function useChoices(): Choices {
-  const { person, directory } = useDesk();
-  const house = useShown(directory.house);
-  const known = useGet<Http.QualityChoices>(`${QUALITY}/choices`).answer;
-  const names = Object.fromEntries((known?.staff.people ?? []).map(({ id, name }) => [id, name]));
-  const people = optionsOf(names);
+  const { person } = useDesk();
+  const name = useNames();
+  const known = useRead("GET /quality/choices", {}).answer;
+  const people = (known?.staff.people ?? []).map(({ id, name }) => ({ value: id, label: name }));
   return {
     isReviewer: isAtLeast(person, "supervisor", "quality"),
     known,
-    nameOf: (id) => (id ? (names[id] ?? nameIn(house, id)) : "–"),
+    nameOf: (id) => name("person", id) || "–",
     people,
     reviewers: people.filter(({ value }) => known?.reviewers.includes(value)),
-    queues: optionsOf(known?.staff.queues),
-    courses: optionsOf(known?.courses),
+    queues: Object.keys(known?.staff.queues ?? {}).map((value) => ({ value, label: name("queue", value) })),
+    courses: Object.entries(known?.courses ?? {}).map(([value, label]) => ({ value, label })),
   };
 }

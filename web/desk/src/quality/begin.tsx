@@ -8,12 +8,13 @@ import { useNavigateIfShown } from "../address";
 import { useDesk, useText } from "../context";
 import { ManyOf, OneOf } from "../inbox/settings/fields";
 import { Hint } from "../parts";
+import { useRead } from "../read";
+import type { Call } from "../routes";
 import { SaveDialog } from "../sales/parts";
-import { useSendTo } from "../send";
-import { type Choices, QUALITY, useQuality } from "./api";
+import type { Choices } from "./api";
 
 interface Props {
-  kind: string;
+  kind: Http.ContactKind;
   id: string;
   contact: Http.InspectedContact;
   choices: Choices;
@@ -28,19 +29,14 @@ interface Form {
 export function Begin({ kind, id, contact, choices }: Props): ReactElement {
   const { t } = useText();
   const { person } = useDesk();
-  const send = useSendTo(QUALITY);
   const navigate = useNavigateIfShown();
-  const cards = useQuality<Http.QualitySetup>("setup").answer?.cards;
+  const cards = useRead("GET /quality/setup", {}).answer?.cards;
   const [form, setForm] = useState<Form>();
   if (cards?.length === 0) return <Button href="#/quality/setup">{t("qaCardAdd")}</Button>;
 
-  async function begin({ card, ...rest }: Form): Promise<void> {
-    const { number } = await send<Http.QualityResult>("POST", "reviews", {
-      kind,
-      contact: id,
-      card: Number(card),
-      ...rest,
-    });
+  async function begin({ card, ...rest }: Form, call: Call): Promise<void> {
+    const json = { kind, contact: id, card: Number(card), ...rest };
+    const { number } = await call("POST /quality/reviews", { json });
     navigate(`/quality/review/${number}`);
   }
   const blank = { card: String(cards?.[0]?.id), agent: contact.agents.at(-1) ?? null, reviewers: [person.agent] };
@@ -58,7 +54,7 @@ export function Begin({ kind, id, contact, choices }: Props): ReactElement {
           title={t("qaBegin")}
           buttons={[t("qaBegin"), t("cancel")]}
           close={() => setForm(undefined)}
-          save={() => begin(form)}
+          save={(call) => begin(form, call)}
         >
           <OneOf
             label={t("qaCard")}

@@ -39,9 +39,9 @@ function Row({ label, text, weight, maxLength, write, weigh, remove, children }:
         value={text}
         onChange={(event) => write(event.target.value)}
       />
-      <span className="soft small">{t("qaWeight")}</span>
+      <span className="soft small">{t("weight")}</span>
       <InputNumber
-        aria-label={`${t("qaWeight")}${t("colon")}${label}`}
+        aria-label={`${t("weight")}${t("colon")}${label}`}
         min={1}
         max={100}
         precision={0}
@@ -56,13 +56,12 @@ function Row({ label, text, weight, maxLength, write, weigh, remove, children }:
   );
 }
 
-export function CardForm({
-  card,
-  edit,
-}: {
+interface Props {
   card: Http.ScoreCard;
   edit: (changes: Partial<Http.ScoreCard>) => void;
-}): ReactElement {
+}
+
+export function CardForm({ card, edit }: Props): ReactElement {
   const { t } = useText();
 
   function section({ name, weight, questions }: Http.ScoreCardSection, place: number): ReactElement {

@@ -12,11 +12,10 @@ import { Recording, type Remote } from "../calls/recording";
 import { useText } from "../context";
 import { Wrong } from "../orders/parts";
 import { Head, Sheet, When } from "../parts";
-import { useGet } from "../query";
-import type { Cdr, Page } from "../records";
+import { useRead } from "../read";
 import { linkToContact } from "../reports/builder/contacts";
 import { clock } from "../text";
-import { type Choices, KINDS, useQuality } from "./api";
+import { type Choices, KINDS } from "./api";
 import { Begin } from "./begin";
 import { FindingList } from "./findings";
 import { ReviewMark, Score } from "./parts";
@@ -35,7 +34,7 @@ export interface Moments {
 }
 
 interface Props {
-  kind: string;
+  kind: Http.ContactKind;
   id: string;
   choices: Choices;
   title?: string;
@@ -44,7 +43,7 @@ interface Props {
 
 export function ContactPage({ kind, id, choices, title, review }: Props): ReactElement {
   const { t } = useText();
-  const { answer: contact, error } = useQuality<Http.InspectedContact>(`contacts/${kind}/${encodeURIComponent(id)}`);
+  const { answer: contact, error } = useRead("GET /quality/contacts/{kind}/{id}", { path: { kind, id } });
   const remote = useRef<Remote>({});
   const [chosen, choose] = useState<number>();
   const from = contact?.recorded_from ?? contact?.began ?? 0;
@@ -57,7 +56,7 @@ export function ContactPage({ kind, id, choices, title, review }: Props): ReactE
           name: (at) => (contact ? clock(at - from) : ""),
         }
       : { show: contact && choose, current: () => chosen, name: (at) => new Date(at).toTimeString().slice(0, 5) };
-  const named = t(KINDS[kind as Http.ContactKind]);
+  const named = t(KINDS[kind]);
   const link = kind === "call" ? undefined : linkToContact(kind, id);
   return (
     <div className="staff-page">
@@ -105,9 +104,9 @@ export function ContactPage({ kind, id, choices, title, review }: Props): ReactE
   );
 }
 
-export function ReviewPage({ number, choices }: { number: string; choices: Choices }): ReactElement {
+export function ReviewPage({ number, choices }: { number: number; choices: Choices }): ReactElement {
   const { t } = useText();
-  const { answer: detail, error } = useQuality<Http.ReviewDetail>(`reviews/${encodeURIComponent(number)}`);
+  const { answer: detail, error } = useRead("GET /quality/reviews/{review}", { path: { review: number } });
   const title = t("qaReviewNumber", { number });
   if (!detail) {
     return (
@@ -130,19 +129,15 @@ export function ReviewPage({ number, choices }: { number: string; choices: Choic
   );
 }
 
-function Call({
-  id,
-  contact,
-  remote,
-}: {
+interface CallProps {
   id: string;
   contact: Http.InspectedContact;
   remote: RefObject<Remote>;
-}): ReactElement {
+}
+
+function Call({ id, contact, remote }: CallProps): ReactElement {
   const { t } = useText();
-  const { answer, error } = useGet<Page<Cdr>>(
-    contact.ended ? `/api/v1/cdrs?call=${encodeURIComponent(id)}` : undefined,
-  );
+  const { answer, error } = useRead("GET /cdrs", contact.ended ? { query: { call: id } } : undefined);
   const call = answer?.items[0];
   if (call) return <Details call={call} tellsAll={false} remote={remote} />;
   if (contact.ended) return answer || error ? <Wrong error={error ?? t("callMissing")} /> : <Spin />;

@@ -6,12 +6,10 @@ import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { OneOf } from "../inbox/settings/fields";
-import { useWork } from "../orders/asking";
-import { Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
 import { SaveDialog } from "../sales/parts";
-import { useSendTo } from "../send";
-import { type Choices, QUALITY } from "./api";
+import { useWrite } from "../write";
+import type { Choices } from "./api";
 import type { Moments } from "./contact";
 import { detailOf, FindingMark } from "./parts";
 
@@ -23,20 +21,19 @@ interface Props {
 
 export function FindingList({ findings, choices, moments }: Props): ReactElement {
   const { t } = useText();
-  const { person } = useDesk();
-  const send = useSendTo(QUALITY);
-  const { error, does } = useWork();
+  const { api, person } = useDesk();
+  const { run } = useWrite();
   const [assigning, setAssigning] = useState<{ finding: number; course: string | null }>();
-  const decide = (finding: number, is_right: boolean, course?: number): Promise<unknown> =>
-    send("POST", `findings/${finding}`, { is_right, course });
+  const decide = (finding: number, is_right: boolean, course: number | null = null): Promise<unknown> =>
+    api.call("POST /quality/findings/{finding}", { path: { finding }, json: { is_right, course } });
 
   function actions({ number, state }: Http.QualityFinding): ReactElement {
     return (
       <>
-        <Button size="small" disabled={state === "confirmed"} onClick={() => does(() => decide(number, true))}>
+        <Button size="small" disabled={state === "confirmed"} onClick={() => run(() => decide(number, true))}>
           {t("qaConfirm")}
         </Button>
-        <Button size="small" disabled={state === "overruled"} onClick={() => does(() => decide(number, false))}>
+        <Button size="small" disabled={state === "overruled"} onClick={() => run(() => decide(number, false))}>
           {t("qaOverrule")}
         </Button>
         {choices.courses.length > 0 && (
@@ -82,7 +79,6 @@ export function FindingList({ findings, choices, moments }: Props): ReactElement
           );
         })}
       </ul>
-      <Wrong error={error} />
       {assigning && (
         <SaveDialog
           title={t("qaAssignCourse")}

@@ -1,47 +1,28 @@
 // The lists of reviews and of findings, with their filters in the page's address.
 
-import { Button, Select, Spin } from "antd";
-import { type ReactElement, type ReactNode, useEffect } from "react";
-import type { Http } from "tandem-client";
+import { Button, Spin } from "antd";
+import type { ReactElement, ReactNode } from "react";
 
 import { linkTo, useFilters } from "../address";
-import { useDesk, useText } from "../context";
+import { useText } from "../context";
 import type { Option } from "../inbox/settings/fields";
 import { Wrong } from "../orders/parts";
-import { type Paged, usePages } from "../paging";
 import { Sheet, Vacant, When } from "../parts";
-import { refresh } from "../query";
+import { type Paged, usePagedRead } from "../read";
 import { periodIn } from "../reports/period-address";
 import { PeriodFilter } from "../reports/period-filter";
 import { Headings } from "../sales/parts";
 import type { Key } from "../text";
-import { type Choices, FINDING_STATES, isOfQuality, KINDS, QUALITY, REVIEW_STATES } from "./api";
+import { VisibleRows } from "../visible-rows";
+import { ChoiceFilter } from "../workforce/filters";
+import { type Choices, FINDING_STATES, KINDS, REVIEW_STATES } from "./api";
 import { detailOf, FindingMark, ReviewMark, Score } from "./parts";
 
-const REFRESH_AFTER_MS = 1_000;
-
-/** The pages of a list under the address's filters, fetched again after changes. */
-function useList<T>(list: string): Paged<T> {
-  const { changes } = useDesk();
+/** The address's filters. A state that the list does not have filters nothing. */
+function useListFilters<State extends string>(states: Record<State, unknown>) {
   const [filters] = useFilters();
-  const { agent, state } = filters;
-  const query = { ...periodIn(filters, "always"), agent, ...(state === "waiting" ? { waiting: true } : { state }) };
-  const given = Object.entries(query).flatMap(([name, value]) => (value ? [[name, String(value)]] : []));
-  useEffect(() => {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const stop = changes.listen(() => {
-      if (!changes.get().some(isOfQuality)) return;
-      timer ??= setTimeout(() => {
-        timer = undefined;
-        void refresh(`${QUALITY}/${list}?`);
-      }, REFRESH_AFTER_MS);
-    });
-    return () => {
-      clearTimeout(timer);
-      stop();
-    };
-  }, [changes, list]);
-  return usePages<T>(`${QUALITY}/${list}?${new URLSearchParams(given)}`);
+  const state = (Object.keys(states) as State[]).find((one) => one === filters["state"]) ?? null;
+  return { ...periodIn(filters, "always"), agent: filters["agent"] || null, state };
 }
 
 interface ListProps<T> {
@@ -53,35 +34,16 @@ interface ListProps<T> {
   row: (item: T) => ReactNode;
 }
 
-function List<T extends { number: number }>({
-  list,
-  choices,
-  states,
-  headings,
-  empty,
-  row,
-}: ListProps<T>): ReactElement {
+function List<T extends { number: number }>(props: ListProps<T>): ReactElement {
+  const { list, choices, states, headings, empty, row } = props;
   const { t } = useText();
-  const [filters, setFilters] = useFilters();
-  const select = (name: "state" | "agent", options: Option[]): ReactElement => (
-    <Select
-      allowClear
-      className="staff-choice"
-      aria-label={t(name)}
-      placeholder={t(name)}
-      showSearch={{ optionFilterProp: "label" }}
-      value={filters[name] ?? null}
-      options={options}
-      onChange={(value?: string | null) => setFilters({ [name]: value ?? "" })}
-    />
-  );
   const setUp = <Button href="#/quality/setup">{t("qaSetup")}</Button>;
   return (
     <div className="stack">
       <div className="row">
         <PeriodFilter fallback="always" />
-        {select("state", states)}
-        {choices.isReviewer && select("agent", choices.people)}
+        <ChoiceFilter name="state" options={states} />
+        {choices.isReviewer && <ChoiceFilter name="agent" options={choices.people} />}
       </div>
       <Sheet data-testid="quality-list">
         <Wrong error={list.error} />
@@ -95,11 +57,7 @@ function List<T extends { number: number }>({
           <div className="wide">
             <table className="list">
               <Headings texts={headings} />
-              <tbody>
-                {list.items?.map((item) => (
-                  <tr key={item.number}>{row(item)}</tr>
-                ))}
-              </tbody>
+              <VisibleRows items={list.items ?? []} row={(item) => <tr key={item.number}>{row(item)}</tr>} />
             </table>
           </div>
         )}
@@ -111,10 +69,12 @@ function List<T extends { number: number }>({
 
 export function Reviews({ choices }: { choices: Choices }): ReactElement {
   const { t } = useText();
+  const [{ state }] = useFilters();
+  const query = { ...useListFilters(REVIEW_STATES), waiting: state === "waiting" };
   const states = Object.entries(REVIEW_STATES).map(([value, [key]]) => ({ value, label: t(key) }));
   return (
     <List
-      list={useList<Http.QualityReview>("reviews")}
+      list={usePagedRead("GET /quality/reviews", { query })}
       choices={choices}
       states={[{ value: "waiting", label: t("qaWaiting") }, ...states]}
       headings={["qaReview", "qaContact", "agent", "qaReviewer", "state", "qaScore"]}
@@ -145,7 +105,7 @@ export function Findings({ choices }: { choices: Choices }): ReactElement {
   const { t } = useText();
   return (
     <List
-      list={useList<Http.QualityFinding>("findings")}
+      list={usePagedRead("GET /quality/findings", { query: useListFilters(FINDING_STATES) })}
       choices={choices}
       states={Object.entries(FINDING_STATES).map(([value, [key]]) => ({ value, label: t(key) }))}
       headings={["qaRule", "qaEvidence", "qaContact", "agent", "state"]}

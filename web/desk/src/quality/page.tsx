@@ -17,14 +17,16 @@ import { ContactPage, ReviewPage } from "./contact";
 import { Findings, Reviews } from "./lists";
 import { Setup } from "./setup";
 
+const isKind = (part: string): part is keyof typeof KINDS => Object.hasOwn(KINDS, part);
+
 export default function QualityPage(): ReactElement {
   const { t } = useText();
   const navigate = useNavigate();
   const [part = "", id] = usePathParts();
   const [filters] = useFilters();
   const choices = useChoices();
-  if (id && part === "review") return <ReviewPage key={id} number={id} choices={choices} />;
-  if (id && Object.hasOwn(KINDS, part)) return <ContactPage key={id} kind={part} id={id} choices={choices} />;
+  if (id && part === "review") return <ReviewPage key={id} number={Number(id)} choices={choices} />;
+  if (id && isKind(part)) return <ContactPage key={id} kind={part} id={id} choices={choices} />;
 
   const own = (
     <div className="stack">

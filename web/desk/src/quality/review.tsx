@@ -7,22 +7,21 @@ import type { Http } from "tandem-client";
 import { useNavigateIfShown } from "../address";
 import { useModule } from "../branding";
 import { useDesk, useText } from "../context";
+import { FormNotice, useForm } from "../form";
+import { refreshed } from "../freshness";
 import { OneOf } from "../inbox/settings/fields";
-import { useDraft, useWork } from "../orders/asking";
-import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Mark, Sheet, When } from "../parts";
-import { refresh } from "../query";
-import { useSendTo } from "../send";
 import type { Key } from "../text";
-import { type Choices, QUALITY } from "./api";
+import { useWrite } from "../write";
+import type { Choices } from "./api";
 import type { Moments } from "./contact";
 import { ReviewMark, Score } from "./parts";
 
 const ANSWERS: Record<Http.ReviewAnswer, Key> = {
-  yes: "qaYes",
+  yes: "yes",
   partly: "qaPartly",
-  no: "qaNo",
+  no: "no",
   "not-applicable": "qaNotApplicable",
 };
 const PURPOSES: Record<string, Key> = {
@@ -43,41 +42,41 @@ interface Props {
 }
 
 interface Draft {
-  answers?: Http.QualityReview["answers"];
-  text?: string;
+  /** By the place of their question. */
+  answers: Record<number, Http.ReviewAnswer | null>;
   course?: string | null;
   isCorrecting?: boolean;
   /** Whom the review was meant for. */
   agent?: string | null;
 }
 
-export function ReviewForm({
-  detail: { review, card, comments },
-  others,
-  agents,
-  choices,
-  moments,
-}: Props): ReactElement {
+export function ReviewForm({ detail, others, agents, choices, moments }: Props): ReactElement {
+  const { review, card, comments } = detail;
   const { t } = useText();
   const { content } = useWords();
-  const { person } = useDesk();
-  const send = useSendTo(QUALITY);
+  const { api, person } = useDesk();
   const hasLearning = useModule("learning");
   const navigate = useNavigateIfShown();
-  const { isBusy, error, does } = useWork();
-  const [draft = {}, keep] = useDraft<Draft>(`review.${review.number}.${review.state}`);
-  const { text = "", course = null, agent = null } = draft;
+  const { isBusy, error, run } = useWrite({ isInline: true });
+  const name = `review.${review.number}.${review.state}`;
+  const form = useForm<Draft>({ name: `${name}.score`, saved: { answers: { ...review.answers } } });
+  const { course = null, agent = null, isCorrecting = false } = form.value;
+  // The reason for a correction must not be sent as a comment or a decision.
+  const note = useForm({ name: `${name}.${isCorrecting ? "correction" : "comment"}`, saved: "" });
+  const text = note.value;
+  const send = (json: Http.ReviewStep): Promise<unknown> =>
+    api.call("POST /quality/reviews/{review}", { path: { review: review.number }, json });
   const isOwnWork = review.agent === person.agent;
   const judges = choices.isReviewer && !isOwnWork;
   const isOpen = judges && review.state === "open";
   const scores = isOpen && (review.reviewer ?? person.agent) === person.agent;
   const mayCorrect = judges && typeof review.score === "number" && !review.is_calibration;
-  const corrects = mayCorrect && Boolean(draft.isCorrecting);
+  const corrects = mayCorrect && isCorrecting;
   const otherAgents = [...new Set(agents)].filter((id) => id !== review.agent && id !== person.agent);
   const decides = judges && !corrects && review.state === "appealed";
   const answers = card.sections
     .flatMap(({ questions }) => questions)
-    .map((_, place) => (draft.answers ?? review.answers)[place] ?? null);
+    .map((_, place) => form.value.answers[place] ?? null);
   const peers = others.filter(
     (other) =>
       review.is_calibration && other.is_calibration && other.agent === review.agent && other.number !== review.number,
@@ -90,20 +89,20 @@ export function ReviewForm({
   ): ReactElement {
     async function take(): Promise<void> {
       // A comment that was typed but not added must not be lost with the score.
-      const comment = { do: "comment", text, about: moments.current() };
-      if (body.do === "submit" && text.trim()) {
-        await send("POST", `reviews/${review.number}`, comment);
-        keep({ ...draft, text: "" });
+      if (body.do === "comment" || (body.do === "submit" && text.trim())) {
+        await send({ do: "comment", text, about: moments.current() ?? null });
+        note.discard();
       }
-      await send("POST", `reviews/${review.number}`, body.do === "comment" ? comment : body);
-      await refresh(QUALITY);
-      keep(body.do === "comment" ? { ...draft, text: "" } : body.do === "save" ? { text, course } : undefined);
+      if (body.do === "comment") return;
+      await send(body);
+      await refreshed();
+      if (body.do !== "save") for (const draft of [form, note]) draft.discard();
     }
     return (
       <Button
         type={options.isMain ? "primary" : "default"}
         disabled={isBusy || Boolean(options.needsText && !text.trim())}
-        onClick={() => does(take)}
+        onClick={() => run(take)}
       >
         {t(label)}
       </Button>
@@ -130,9 +129,7 @@ export function ReviewForm({
             name={`answer-${place}`}
             value={given}
             options={Object.entries(ANSWERS).map(([value, key]) => ({ value, label: t(key) }))}
-            onChange={(event) =>
-              keep({ ...draft, answers: answers.map((old, at) => (at === place ? event.target.value : old)) })
-            }
+            onChange={(event) => form.change({ answers: { ...form.value.answers, [place]: event.target.value } })}
           />
         ) : (
           <b>{given ? t(ANSWERS[given]) : "–"}</b>
@@ -154,8 +151,7 @@ export function ReviewForm({
   const firstOf = (section: number): number =>
     card.sections.slice(0, section).reduce((count, { questions }) => count + questions.length, 0);
   const answersNow = isOwnWork && review.state === "scored";
-  const discard = (): Promise<void> =>
-    send("POST", `reviews/${review.number}`, { do: "discard" }).then(() => navigate("/quality"));
+  const discard = (): Promise<void> => send({ do: "discard" }).then(() => navigate("/quality"));
   return (
     <Sheet title={card.name} extra={<ReviewMark review={review} />} data-testid="review">
       <div className="staff-form">
@@ -216,7 +212,7 @@ export function ReviewForm({
             aria-label={t("qaComment")}
             placeholder={t(answersNow ? "qaAppealHint" : hint)}
             value={text}
-            onChange={(event) => keep({ ...draft, text: event.target.value })}
+            onChange={(event) => note.set(event.target.value)}
           />
         )}
         {scores && !review.is_calibration && choices.courses.length > 0 && (
@@ -225,7 +221,7 @@ export function ReviewForm({
             none={t("nobody")}
             value={course}
             options={choices.courses}
-            change={(course) => keep({ ...draft, course })}
+            change={(course) => form.change({ course })}
           />
         )}
         {corrects && otherAgents.length > 0 && (
@@ -234,7 +230,7 @@ export function ReviewForm({
             none={t("nobody")}
             value={agent}
             options={otherAgents.map((value) => ({ value, label: choices.nameOf(value) }))}
-            change={(agent) => keep({ text, isCorrecting: true, agent })}
+            change={(agent) => form.change({ agent })}
           />
         )}
         <div className="row">
@@ -248,7 +244,7 @@ export function ReviewForm({
             step("qaSaveCorrection", { do: "correct", answers, text }, { isMain: true, needsText: true })}
           {corrects && step(agent ? "qaMove" : "qaWithdraw", { do: "withdraw", text, agent }, { needsText: true })}
           {mayCorrect && (
-            <Button onClick={() => keep({ text, isCorrecting: !corrects })}>
+            <Button onClick={() => (corrects ? form.discard() : form.change({ isCorrecting: true }))}>
               {t(corrects ? "cancel" : "qaCorrect")}
             </Button>
           )}
@@ -259,13 +255,13 @@ export function ReviewForm({
             <Popconfirm
               title={t("qaDiscardAsk", { number: review.number })}
               okButtonProps={{ danger: true }}
-              onConfirm={() => does(discard)}
+              onConfirm={() => run(discard)}
             >
               <Button danger>{t("qaDiscard")}</Button>
             </Popconfirm>
           )}
         </div>
-        <Wrong error={error} />
+        <FormNotice form={{ ...form, error }} />
       </div>
     </Sheet>
   );

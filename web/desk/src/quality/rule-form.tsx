@@ -5,13 +5,14 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
-import { useDesk, useText } from "../context";
+import { useText } from "../context";
 import { Field, ManyOf, NameField, NumberField, OneOf } from "../inbox/settings/fields";
-import { useWork } from "../orders/asking";
+import { isSame } from "../merge";
 import { Wrong } from "../orders/parts";
 import { When } from "../parts";
+import { useRead } from "../read";
 import type { Key } from "../text";
-import { type Choices, KINDS, QUALITY } from "./api";
+import { type Choices, KINDS } from "./api";
 import { detailOf } from "./parts";
 
 const TRIAL_WITHIN_MS = 120_000;
@@ -131,24 +132,22 @@ export function RuleForm({ rule, edit, choices }: Props): ReactElement {
 }
 
 function Trial({ rule, choices }: Omit<Props, "edit">): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
-  const [result, setResult] = useState<{ of: string; trial: Http.InspectionTrial }>();
-  const asked = JSON.stringify({ ...rule, name: "", alerts: false, is_off: false });
-  const trial = result?.of === asked ? result.trial : undefined;
-
-  async function run(): Promise<void> {
-    const json = { ...rule, name: rule.name || t("qaRule") };
-    setResult({
-      of: asked,
-      trial: await api.ask(`${QUALITY}/trials`, { method: "POST", json, within: TRIAL_WITHIN_MS }),
-    });
-  }
+  const json = { ...rule, name: t("qaRule"), alerts: false, is_off: false };
+  const [tried, setTried] = useState<Http.InspectionRule>();
+  const isTried = isSame(tried, json);
+  // A trial reads many contacts, so it runs only on a click.
+  const options = { isFrozen: true, timeoutMs: TRIAL_WITHIN_MS };
+  const {
+    answer: trial,
+    error,
+    isFetching,
+    again,
+  } = useRead("POST /quality/trials", isTried ? { json } : undefined, options);
   return (
     <div data-testid="trial">
       <div className="row">
-        <Button loading={isBusy} onClick={() => does(run)}>
+        <Button loading={isFetching} onClick={() => (isTried ? again() : setTried(json))}>
           {t("qaTry")}
         </Button>
         <span role="status">

@@ -2,32 +2,37 @@
 
 import "../inbox/inbox.css";
 
-import { App, Button, Checkbox, Spin } from "antd";
+import { App, Checkbox, Spin } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
+import { SaveBar, useForm } from "../form";
 import { ManyOf, NameField, NumberField, OneOf } from "../inbox/settings/fields";
 import { OrderedList } from "../inbox/settings/ordered-list";
-import { useDraft, useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { Hint, Sheet } from "../parts";
-import { refresh } from "../query";
-import { useSendTo } from "../send";
-import { type Choices, KINDS, QUALITY, useQuality } from "./api";
+import { useRead } from "../read";
+import { type Choices, KINDS } from "./api";
 import { CardForm, NEW_CARD } from "./card-form";
 import { CHECKS, NEW_RULE, RuleForm } from "./rule-form";
 
 export function Setup({ choices }: { choices: Choices }): ReactElement {
+  const { answer, error } = useRead("GET /quality/setup", {});
+  return answer ? <SetupForm saved={answer} choices={choices} /> : error ? <Wrong error={error} /> : <Spin />;
+}
+
+function SetupForm({ saved, choices }: { saved: Http.QualitySetup; choices: Choices }): ReactElement {
   const { t } = useText();
   const { message } = App.useApp();
-  const send = useSendTo(QUALITY);
-  const saved = useQuality<Http.QualitySetup>("setup");
-  const [draft, keep] = useDraft<Http.QualitySetup>("quality-setup");
-  const { isBusy, error, does } = useWork();
-  const setup = draft ?? saved.answer;
-  if (!setup) return saved.error ? <Wrong error={saved.error} /> : <Spin />;
-  const { cards, rules, samplings } = setup;
+  const form = useForm({
+    name: "quality.setup",
+    about: "/quality/setup",
+    saved,
+    save: (json, call) =>
+      call("PUT /quality/setup", { json }).then(() => void message.success(t("inboxSettingsSaved"))),
+  });
+  const { cards, rules, samplings } = form.value;
 
   function changeCards(changed: Http.ScoreCard[]): void {
     // Sampling rules name their card, and follow when it is renamed.
@@ -35,13 +40,7 @@ export function Setup({ choices }: { choices: Choices }): ReactElement {
     const renamed = changed.length === cards.length && gone && changed[cards.indexOf(gone)];
     const follow = (rule: Http.SamplingRule): Http.SamplingRule =>
       renamed && rule.card === gone.name ? { ...rule, card: renamed.name } : rule;
-    keep({ version: setup?.version ?? 0, cards: changed, rules, samplings: samplings.map(follow) });
-  }
-  async function save(): Promise<void> {
-    await send("PUT", "setup", setup);
-    await refresh(`${QUALITY}/setup`);
-    keep(undefined);
-    void message.success(t("inboxSettingsSaved"));
+    form.change({ cards: changed, samplings: samplings.map(follow) });
   }
   const blank: Http.SamplingRule = { name: "", kind: "call", percent: 2, card: cards[0]?.name ?? "", reviewers: [] };
   return (
@@ -60,8 +59,8 @@ export function Setup({ choices }: { choices: Choices }): ReactElement {
         <Hint>{t("qaRulesHint")}</Hint>
         <OrderedList
           entries={rules}
-          change={(rules) => keep({ ...setup, rules })}
-          add={{ label: t("qaRuleAdd"), blank: NEW_RULE }}
+          change={(rules) => form.change({ rules })}
+          add={{ label: t("addRule"), blank: NEW_RULE }}
           summary={({ check, is_off }) => t(is_off ? "ruleOff" : CHECKS[check].name)}
           form={(rule, edit) => <RuleForm rule={rule} edit={edit} choices={choices} />}
         />
@@ -70,22 +69,13 @@ export function Setup({ choices }: { choices: Choices }): ReactElement {
         <Hint>{t("qaSamplingsHint")}</Hint>
         <OrderedList
           entries={samplings}
-          change={(samplings) => keep({ ...setup, samplings })}
+          change={(samplings) => form.change({ samplings })}
           add={{ label: t("qaSamplingAdd"), blank }}
           summary={({ kind, percent }) => `${t(KINDS[kind])} · ${percent} %`}
           form={(rule, edit) => <SamplingForm rule={rule} edit={edit} cards={cards} choices={choices} />}
         />
       </Sheet>
-      <div className="row inbox-save">
-        <Button type="primary" disabled={!draft} loading={isBusy} onClick={() => does(save)}>
-          {t("inboxSave")}
-        </Button>
-        <Button disabled={!draft} onClick={() => keep(undefined)}>
-          {t("throwAway")}
-        </Button>
-        {draft && <span className="soft">{t("inboxSettingsUnsaved")}</span>}
-        <Wrong error={error} />
-      </div>
+      <SaveBar form={form} />
     </div>
   );
 }

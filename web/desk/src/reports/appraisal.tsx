@@ -9,21 +9,20 @@ import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { ExportButton } from "../export-button";
+import { useForm } from "../form";
 import { NumberField } from "../inbox/settings/fields";
-import { useNamedFloor } from "../named-floor";
+import { useNames } from "../names";
 import { Wrong } from "../orders/parts";
 import { Sheet, Vacant } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import { isAtLeast } from "../rights";
 import { SaveDialog } from "../sales/parts";
-import { useSendTo } from "../send";
 import type { Key } from "../text";
 import { zone } from "../workforce/week";
+import { REPORT_READ } from "./builder/api";
 import { type Period, periodOf } from "./figures";
 import { written } from "./table";
 import { workbook } from "./workbook";
-
-const PATH = "/api/v1/reports/appraisal";
 
 const MINIMUM_HOURS = 4;
 
@@ -33,7 +32,7 @@ const PARTS: [Part, title: Key, help: Key][] = [
   ["satisfaction", "rbSatisfaction", "appraisalSatisfactionHelp"],
   ["efficiency", "appraisalEfficiency", "appraisalEfficiencyHelp"],
   ["quality", "rbQuality", "appraisalQualityHelp"],
-  ["exams", "appraisalExams", "appraisalExamsHelp"],
+  ["exams", "exams", "appraisalExamsHelp"],
   ["attendance", "attendance", "appraisalAttendanceHelp"],
 ];
 
@@ -46,23 +45,20 @@ function isPastMonth({ from, to }: Period): boolean {
 
 export function Appraisal({ span: { period } }: { span: { period: Period } }): ReactElement {
   const { t, language } = useText();
-  const send = useSendTo(PATH);
   const { person } = useDesk();
-  const { agents } = useNamedFloor();
+  const name = useNames();
   const mayEdit = isAtLeast(person, "supervisor", "reports");
-  const [step, setStep] = useState<"close" | "reopen">();
-  const [form, setForm] = useState<Http.AppraisalFormula>();
-  const { answer, error } = useGet<Http.Appraisal>(`${PATH}?from=${period.from}&to=${period.to}`, {
-    after: ({ subject, what }) => subject === "reports" && what === "saved",
-  });
+  const [step, setStep] = useState<"close" | "reopen" | "weights">();
+  const { from, to } = period;
+  const { answer, error } = useRead("GET /reports/appraisal", { query: { from, to } }, REPORT_READ);
   if (!answer) return error ? <Wrong error={error} /> : <Spin />;
-  const { formula, people, teams, team_names, closed } = answer;
+  const { formula, people, teams, names, team_names, closed } = answer;
   // In a centre without teams, the answer lacks the names of people who have left.
-  const names = { ...Object.fromEntries(Object.values(agents).map(({ id, name }) => [id, name])), ...answer.names };
+  const personOf = (id: string): string => names[id] ?? name("person", id);
   const hours = formula.minimum_hours ?? MINIMUM_HOURS;
   const tables = [
-    { title: t("agent"), rows: people, names },
-    { title: t("team"), rows: teams, names: team_names },
+    { title: t("agent"), rows: people, nameOf: personOf },
+    { title: t("team"), rows: teams, nameOf: (id: string) => team_names[id] ?? name("team", id) },
   ].filter(({ rows }) => rows.length > 0);
 
   async function excel(): Promise<Blob> {
@@ -70,11 +66,11 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
       title: t(key),
       kind: "score" as const,
     }));
-    const sheets = tables.map(({ title, rows, names }) => ({
+    const sheets = tables.map(({ title, rows, nameOf }) => ({
       name: title,
       columns: [{ title, kind: "text" as const }, ...figures],
       rows: rows.map(({ id, score, parts }) => [
-        names[id] ?? id,
+        nameOf(id),
         score ?? undefined,
         ...PARTS.map(([part]) => parts[part].score ?? undefined),
       ]),
@@ -83,7 +79,7 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
   }
   const extra = (
     <>
-      {mayEdit && !closed && <Button onClick={() => setForm(formula)}>{t("appraisalWeights")}</Button>}
+      {mayEdit && !closed && <Button onClick={() => setStep("weights")}>{t("appraisalWeights")}</Button>}
       {answer.may_close && !closed && isPastMonth(period) && (
         <Button onClick={() => setStep("close")}>{t("appraisalClose")}</Button>
       )}
@@ -101,13 +97,13 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
             type="info"
             showIcon
             title={t("appraisalClosed", {
-              by: names[closed.by] ?? closed.by,
+              by: personOf(closed.by),
               on: new Date(closed.at).toLocaleDateString(language),
             })}
           />
         )}
         {tables.length === 0 && <Vacant title={t("rbNothing")} hint={t("noCallsHint")} />}
-        {tables.map(({ title, rows, names }) => (
+        {tables.map(({ title, rows, nameOf }) => (
           // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll it
           <div key={title} className="wide" tabIndex={0}>
             <table className="list">
@@ -126,7 +122,7 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
               <tbody>
                 {rows.map(({ id, score, parts, lacks_hours }) => (
                   <tr key={id}>
-                    <th scope="row">{names[id] ?? id}</th>
+                    <th scope="row">{nameOf(id)}</th>
                     <td className="number">
                       <b>{written(score ?? undefined, "score")}</b>
                       {lacks_hours && <div className="soft small">{t("appraisalLacksHours", { hours })}</div>}
@@ -154,45 +150,57 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
           ))}
         </dl>
       </div>
-      {step && (
+      {step && step !== "weights" && (
         <SaveDialog
           title={t(step === "close" ? "appraisalClose" : "appraisalReopen")}
           close={() => setStep(undefined)}
-          save={() => send("POST", step, { from: period.from, to: period.to, zone: zone() })}
+          save={(call) => call(`POST /reports/appraisal/${step}`, { json: { from, to, zone: zone() } })}
         >
           <p>{t(step === "close" ? "appraisalCloseHint" : "appraisalReopenHint")}</p>
         </SaveDialog>
       )}
-      {form && (
-        <SaveDialog title={t("appraisalWeights")} close={() => setForm(undefined)} save={() => send("PUT", "", form)}>
-          <div className="staff-form">
-            {PARTS.map(([part, title]) => (
-              <NumberField
-                key={part}
-                label={t(title)}
-                min={0}
-                max={100}
-                value={form.weights[part]}
-                change={(weight) => setForm({ ...form, weights: { ...form.weights, [part]: weight ?? 0 } })}
-              />
-            ))}
-            <NumberField
-              label={t("appraisalTarget")}
-              min={1}
-              max={1_000}
-              value={form.hourly_target || null}
-              change={(target) => setForm({ ...form, hourly_target: target ?? 0 })}
-            />
-            <NumberField
-              label={t("appraisalMinimum")}
-              min={0}
-              max={1_000}
-              value={form.minimum_hours ?? MINIMUM_HOURS}
-              change={(minimum) => setForm({ ...form, minimum_hours: minimum ?? 0 })}
-            />
-          </div>
-        </SaveDialog>
-      )}
+      {step === "weights" && <Weights saved={formula} close={() => setStep(undefined)} />}
     </Sheet>
+  );
+}
+
+function Weights({ saved, close }: { saved: Http.AppraisalFormula; close: () => void }): ReactElement {
+  const { t } = useText();
+  const form = useForm({ name: "appraisal.weights", saved });
+  const { value: json, change } = form;
+  return (
+    <SaveDialog
+      title={t("appraisalWeights")}
+      form={form}
+      close={close}
+      save={(call) => call("PUT /reports/appraisal", { json })}
+    >
+      <div className="staff-form">
+        {PARTS.map(([part, title]) => (
+          <NumberField
+            key={part}
+            label={t(title)}
+            min={0}
+            max={100}
+            value={json.weights[part]}
+            change={(weight) => change({ weights: { ...json.weights, [part]: weight ?? 0 } })}
+          />
+        ))}
+        <NumberField
+          label={t("appraisalTarget")}
+          min={1}
+          max={1_000}
+          value={json.hourly_target || null}
+          change={(target) => change({ hourly_target: target ?? 0 })}
+        />
+        <NumberField
+          label={t("appraisalMinimum")}
+          min={0}
+          max={1_000}
+          value={json.minimum_hours ?? MINIMUM_HOURS}
+          change={(minimum) => change({ minimum_hours: minimum ?? 0 })}
+        />
+      </div>
+    </SaveDialog>
   );
 }

@@ -64,7 +64,7 @@ export function Chart({ label, places, series, height = 260, lies = false, writt
         trigger: "axis", backgroundColor: paint("sheet"), borderColor: paint("line"), textStyle: { color: paint("ink") },
         valueFormatter: (value: unknown) => (typeof value === "number" ? written(value) : "–"),
       },
-      grid: { left: 4, right: 8, top: 36, bottom: 4, containLabel: true },
+      grid: { left: 4, right: 24, top: 36, bottom: 4, containLabel: true },
       xAxis: lies ? values : names,
       yAxis: lies ? names : values,
       series: series.map(({ name, tone, values, line, stacks }) => ({

@@ -1,9 +1,8 @@
 // A figure in a tab that opens the calls or conversations behind it.
 
-import { type ReactElement, type ReactNode, useState } from "react";
+import { type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
 
-import { useNames } from "./builder/api";
 import { Contacts, type Drilled } from "./builder/contacts";
 import type { Period } from "./figures";
 
@@ -31,11 +30,7 @@ export function Drill({ title, source, filters, period, text }: Props): ReactNod
       <button type="button" className="staff-link" onClick={() => setOpen(true)}>
         {text}
       </button>
-      {isOpen && <NamedContacts drilled={drilled} close={() => setOpen(false)} />}
+      {isOpen && <Contacts drilled={drilled} close={() => setOpen(false)} />}
     </>
   );
-}
-
-function NamedContacts(props: { drilled: Drilled; close: () => void }): ReactElement {
-  return <Contacts {...props} names={useNames()} />;
 }

@@ -3,7 +3,7 @@
 // Pure. The formulas are those of docs/use/reports.md. Parts begin where the calendar of this computer has them, as the
 // server does it for its zone.
 
-import type { AgentReport, NumberReport, QueueReport } from "../records";
+import type { Http } from "tandem-client";
 
 export const GRAINS = ["hour", "day", "week", "month"] as const;
 export type Grain = (typeof GRAINS)[number];
@@ -117,14 +117,14 @@ const NOTHING: Sums = {
   longest: 0, known: 0, solved: 0, scores: 0, scored: 0,
 };
 
-export function sum(reports: QueueReport[]): Sums {
+export function sum(reports: Http.QueueReport[]): Sums {
   return reports.reduce((sums, of) => ({
-    offered: sums.offered + of.offered + of.going_on,
+    offered: sums.offered + of.offered + (of.going_on ?? 0),
     answered: sums.answered + of.answered,
     abandoned: sums.abandoned + of.abandoned,
     flowedOut: sums.flowedOut + of.flowed_out,
     refused: sums.refused + of.refused,
-    goingOn: sums.goingOn + of.going_on,
+    goingOn: sums.goingOn + (of.going_on ?? 0),
     inTime: sums.inTime + of.answered_in_time,
     short: sums.short + of.abandoned_short,
     waited: sums.waited + (of.asa_seconds ?? 0) * of.answered,
@@ -187,7 +187,7 @@ export const AGENT_MEASURES = {
     kind: "percent",
   },
   score: { of: (all) => ratio(total(all, (one) => (one.score_average ?? 0) * one.scores), total(all, (one) => one.scores)), kind: "score", good: "more" },
-} satisfies Record<string, Measure<AgentReport[]>>;
+} satisfies Record<string, Measure<Http.AgentReport[]>>;
 
 /** The figures of numbers. */
 export const NUMBER_MEASURES = {
@@ -195,8 +195,8 @@ export const NUMBER_MEASURES = {
   answered: { of: (all) => total(all, (one) => one.answered), kind: "count" },
   abandoned: { of: (all) => total(all, (one) => one.abandoned), kind: "count", good: "less" },
   served: { of: (all) => total(all, (one) => one.served), kind: "count" },
-  leftInFlow: { of: (all) => total(all, (one) => one.left_in_flow), kind: "count" },
-  unserved: { of: (all) => total(all, (one) => one.unserved - one.left_in_flow), kind: "count", good: "less" },
-  waitMean: { of: (all) => ratio(total(all, (one) => (one.asa_seconds ?? 0) * one.answered_waits), total(all, (one) => one.answered_waits)), kind: "seconds", good: "less" },
-  talkMean: { of: (all) => ratio(total(all, (one) => (one.agent_talk_seconds ?? 0) * one.agent_talks), total(all, (one) => one.agent_talks)), kind: "seconds" },
-} satisfies Record<string, Measure<NumberReport[]>>;
+  leftInFlow: { of: (all) => total(all, (one) => one.left_in_flow ?? 0), kind: "count" },
+  unserved: { of: (all) => total(all, (one) => one.unserved - (one.left_in_flow ?? 0)), kind: "count", good: "less" },
+  waitMean: { of: (all) => ratio(total(all, (one) => (one.asa_seconds ?? 0) * (one.answered_waits ?? 0)), total(all, (one) => one.answered_waits ?? 0)), kind: "seconds", good: "less" },
+  talkMean: { of: (all) => ratio(total(all, (one) => (one.agent_talk_seconds ?? 0) * (one.agent_talks ?? 0)), total(all, (one) => one.agent_talks ?? 0)), kind: "seconds" },
+} satisfies Record<string, Measure<Http.NumberReport[]>>;

@@ -8,9 +8,10 @@ import { useFilters } from "../address";
 import { useText } from "../context";
 import { Wrong } from "../orders/parts";
 import { Hint, Mark, Sheet } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import { Headings } from "../sales/parts";
 import { dayName, daysLater, timeOf, zone } from "../workforce/week";
+import { REPORT_READ } from "./builder/api";
 import { Chart, type Series } from "./chart";
 import { periodOf } from "./figures";
 import { dayOf, daysIn } from "./period-address";
@@ -49,8 +50,8 @@ export function Forecast({ queue }: { queue: string }): ReactElement {
   const { t, language } = useText();
   const [{ week }, setFilters] = useFilters();
   const { from, to } = periodOf("thisWeek", daysIn({ from: week, to: week })?.from);
-  const query = new URLSearchParams({ from: String(from), to: String(to), zone: zone(), queue });
-  const { answer: slots, error } = useGet<Http.ForecastSlot[]>(`/api/v1/reports/forecast?${query}`);
+  const query = { from, to, zone: zone(), queue };
+  const { answer: slots, error } = useRead("GET /reports/forecast", { query }, REPORT_READ);
   const { places, series } = useMemo(() => {
     const times = Array.from({ length: Math.ceil((to - from) / SLOT_MS) }, (_, slot) => from + slot * SLOT_MS);
     const known = new Map(slots?.map((slot) => [slot.from, [slot]]));

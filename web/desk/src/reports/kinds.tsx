@@ -1,18 +1,19 @@
 // The reports of queues, agents and numbers: what is asked for each, what is drawn, and what is saved.
 
 import { Segmented, Select, Spin } from "antd";
-import { useMemo, type ReactNode } from "react";
+import type { ReactNode } from "react";
+import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
-import { useText } from "../context";
+import { useFloor, useText } from "../context";
 import { ExportButton } from "../export-button";
-import { useNamedFloor } from "../named-floor";
 import { isTraceable, linkToCaller } from "../customers/links";
 import { Hint, Sheet, Vacant } from "../parts";
-import { useGet } from "../query";
-import type { AgentReport, NumberReport, Page, QueueReport } from "../records";
+import { useRead, type Read } from "../read";
+import type { Takes } from "../routes";
 import type { Key } from "../text";
-import { useNames } from "./builder/api";
+import { zone } from "../workforce/week";
+import { REPORT_READ, useReportNames } from "./builder/api";
 import { Chart, type Series } from "./chart";
 import { Drill, type Filters, type Source } from "./drill";
 import { AGENT_MEASURES, begins, earlier, MEASURES, NUMBER_MEASURES, sum, type Grain, type Period, type Sums } from "./figures";
@@ -38,7 +39,7 @@ const QUEUES: Figures<Sums, keyof typeof MEASURES> = {
   } satisfies Names<typeof MEASURES>,
 };
 
-const AGENTS: Figures<AgentReport[], keyof typeof AGENT_MEASURES> = {
+const AGENTS: Figures<Http.AgentReport[], keyof typeof AGENT_MEASURES> = {
   measures: AGENT_MEASURES,
   titles: {
     talks: "calls", talkTotal: "talkTime", holdTotal: "s_held", otherTalk: "otherTalk", missedOffers: "missedOffers", wrapTotal: "s_wrapUp", availableTotal: "available", notReadyTotal: "s_notReady", occupancy: "occupancy", score: "score",
@@ -49,7 +50,7 @@ const AGENTS: Figures<AgentReport[], keyof typeof AGENT_MEASURES> = {
   },
 };
 
-const NUMBERS: Figures<NumberReport[], keyof typeof NUMBER_MEASURES> = {
+const NUMBERS: Figures<Http.NumberReport[], keyof typeof NUMBER_MEASURES> = {
   measures: NUMBER_MEASURES,
   titles: { callsAll: "calls", answered: "answered", abandoned: "abandoned", served: "served", leftInFlow: "leftInFlow", unserved: "unserved", waitMean: "asa", talkMean: "talkMean" },
   helps: {
@@ -74,9 +75,13 @@ const NUMBER_SOURCES: Sources<keyof typeof NUMBER_MEASURES> = {
   unserved: ["contacts", "rejected", "busy", "no-answer", "waited-too-long", "queue-full", "failed", "closed", "not-reached"], waitMean: ["wait"], talkMean: ["talk"],
 };
 
-function useReport<R>(path: string, period: Period | undefined) {
-  return useGet<Page<R>>(period && `${path}from=${period.from}&to=${period.to}`);
+/** The figures of the period, and those to compare with. */
+function useReads<R extends "GET /reports/queues" | "GET /reports/agents" | "GET /reports/numbers">(route: R, { period, compare }: Span, query: Takes<R>["query"]) {
+  const input = (period: Period) => ({ query: { ...query, from: period.from, to: period.to } }) as Takes<R>;
+  return [useRead(route, input(period), REPORT_READ), useRead(route, compare && input(earlier(period, compare)), REPORT_READ)] as const;
 }
+
+type Rows<R> = Read<{ items: R[]; next?: string | null }>;
 
 /** The calls behind a row. */
 const callsOf = ({ period }: Span, filter: Record<string, string>) => `#/calls?${new URLSearchParams({ ...filter, ...filtersOfDays(period) })}`;
@@ -85,8 +90,7 @@ interface ReportProps<R, S, M extends string> {
   of: Figures<S, M>;
   title: string;
   span: Span;
-  /** Where to ask, up to the period. */
-  path: string;
+  reads: readonly [now: Rows<R>, before: Rows<R>];
   sums: (rows: R[]) => S;
   /** Whom a row is about. */
   by: (row: R) => string;
@@ -107,12 +111,10 @@ interface ReportProps<R, S, M extends string> {
 }
 
 /** What all reports have: totals, a drawing, a table, and the same as a file. */
-function Report<R, S, M extends string>({ of, title, span, path, sums, by: keyOf, nameOf, linkOf, sources, dimension, whole, first, controls, only = () => true, draws, more }: ReportProps<R, S, M>) {
+function Report<R, S, M extends string>({ of, title, span, reads: [answer, before], sums, by: keyOf, nameOf, linkOf, sources, dimension, whole, first, controls, only = () => true, draws, more }: ReportProps<R, S, M>) {
   const { t } = useText();
   const [filters, setFilters] = useFilters();
   const measure = first.find((name) => name === filters["measure"]) ?? first[0]!;
-  const then = useMemo(() => (span.compare ? earlier(span.period, span.compare) : undefined), [span]);
-  const [answer, before] = [useReport<R>(path, span.period), useReport<R>(path, then)];
   const wanted = (rows: R[] | undefined) => rows?.filter(only);
   const [rows, earlierRows] = [wanted(answer.answer?.items), wanted(before.answer?.items)];
 
@@ -184,17 +186,17 @@ function placeOf(begin: number, grain: Grain, isOneDay: boolean, language: strin
   return date.toLocaleString(language === "zh" ? "zh-CN" : "en-GB", options);
 }
 
-const zone = () => encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
-
 export function Queues({ span }: { span: Span }) {
   const { t, language } = useText();
-  const { queues } = useNamedFloor();
+  const { value } = useReportNames();
+  const reads = useReads("GET /reports/queues", span, { grain: span.grain, zone: zone() });
+  const queues = [...Object.keys(useFloor().queues), ...(reads[0].answer?.items.map(({ queue }) => queue) ?? [])];
   const [filters, setFilters] = useFilters();
   const only = filters["queues"]?.split(",") ?? [];
   const { period, grain } = span;
-  const nameOf = (queue: string) => queues[queue]?.name ?? queue;
+  const nameOf = (queue: string) => value("queue", queue);
 
-  function course(rows: QueueReport[], before: QueueReport[] | undefined, measure: keyof typeof MEASURES) {
+  function course(rows: Http.QueueReport[], before: Http.QueueReport[] | undefined, measure: keyof typeof MEASURES) {
     const parts = begins(period, grain);
     const sums = parts.map((begin) => sum(rows.filter((row) => row.begins === begin)));
     const { of, kind } = MEASURES[measure];
@@ -214,24 +216,24 @@ export function Queues({ span }: { span: Span }) {
   }
 
   /** Every part of every queue, for who computes on. */
-  function parts(rows: QueueReport[]): Table[] {
+  function parts(rows: Http.QueueReport[]): Table[] {
     const names = Object.keys(MEASURES) as (keyof typeof MEASURES)[];
     return [{
       name: t("course"),
       columns: [{ title: t("time"), kind: grain === "hour" ? "time" : "date" }, { title: t("queue"), kind: "text" }, ...names.map((name) => ({ title: t(QUEUES.titles[name]), kind: MEASURES[name].kind }))],
-      rows: rows.map((row) => [row.begins, nameOf(row.queue), ...names.map((name) => MEASURES[name].of(sum([row])))]),
+      rows: rows.map((row) => [row.begins ?? undefined, nameOf(row.queue), ...names.map((name) => MEASURES[name].of(sum([row])))]),
     }];
   }
 
   return (
-    <Report<QueueReport, Sums, keyof typeof MEASURES>
-      of={QUEUES} title={t("queue")} span={span} path={`/api/v1/reports/queues?grain=${grain}&zone=${zone()}&`} sums={sum} by={(row) => row.queue} nameOf={nameOf} linkOf={(queue) => callsOf(span, { queue })}
+    <Report<Http.QueueReport, Sums, keyof typeof MEASURES>
+      of={QUEUES} title={t("queue")} span={span} reads={reads} sums={sum} by={(row) => row.queue} nameOf={nameOf} linkOf={(queue) => callsOf(span, { queue })}
       sources={QUEUE_SOURCES} dimension="queue" whole={(queue) => ({ queue })}
       first={["offered", "answered", "abandonment", "serviceLevel", "asa", "aht"]} only={({ queue }) => only.length === 0 || only.includes(queue)} draws={course} more={parts}
       controls={
         <Select
           mode="multiple" allowClear showSearch={{ optionFilterProp: "label" }} maxTagCount="responsive" style={{ width: 240 }} aria-label={t("queues")} placeholder={t("allQueues")} value={only} onChange={(queues: string[]) => setFilters({ queues: queues.join(",") })}
-          options={Object.values(queues).map(({ id, name }) => ({ value: id, label: name }))}
+          options={[...new Set([...queues, ...only])].map((id) => ({ value: id, label: nameOf(id) }))}
         />
       }
     />
@@ -242,11 +244,12 @@ const all = <R,>(rows: R[]) => rows;
 
 export function Agents({ span }: { span: Span }) {
   const { t } = useText();
-  const { agents } = useNamedFloor();
-  const names = useNames();
+  const { agents } = useFloor();
+  const reads = useReads("GET /reports/agents", span, {});
+  const names = useReportNames();
   return (
-    <Report<AgentReport, AgentReport[], keyof typeof AGENT_MEASURES>
-      of={AGENTS} title={t("agent")} span={span} path="/api/v1/reports/agents?" sums={all} by={(row) => row.agent} nameOf={(agent) => agents[agent]?.name ?? names.value("agent", agent)} linkOf={(agent) => callsOf(span, { agent })}
+    <Report<Http.AgentReport, Http.AgentReport[], keyof typeof AGENT_MEASURES>
+      of={AGENTS} title={t("agent")} span={span} reads={reads} sums={all} by={(row) => row.agent} nameOf={(agent) => names.value("agent", agent)} linkOf={(agent) => callsOf(span, { agent })}
       // Supervisors are signed in, too, and serve nobody.
       only={({ agent, talks }) => talks > 0 || (agents[agent]?.role ?? "agent") === "agent"}
       sources={AGENT_SOURCES} dimension="agent"
@@ -258,12 +261,13 @@ export function Agents({ span }: { span: Span }) {
 export function Numbers({ span }: { span: Span }) {
   const { t } = useText();
   const [filters, setFilters] = useFilters();
-  const of = ["callers", "called"].find((of) => of === filters["of"]) ?? "dialled";
-  const campaigns = useNames().values("channel").map(({ value }) => value).filter((value) => value.startsWith("campaign:"));
+  const of = (["callers", "called"] as const).find((of) => of === filters["of"]) ?? "dialled";
+  const reads = useReads("GET /reports/numbers", span, { of });
+  const campaigns = useReportNames().values("channel").map(({ value }) => value).filter((value) => value.startsWith("campaign:"));
   const linkOf = (number: string) => (!isTraceable(number) ? undefined : of === "dialled" ? callsOf(span, { number }) : linkToCaller(number));
   return (
-    <Report<NumberReport, NumberReport[], keyof typeof NUMBER_MEASURES>
-      of={NUMBERS} title={t("number")} span={span} path={`/api/v1/reports/numbers?of=${of}&`} sums={all} by={(row) => row.number} nameOf={(number) => (number.startsWith("erased-") ? t("customerErased") : number || t("hidden"))} linkOf={linkOf}
+    <Report<Http.NumberReport, Http.NumberReport[], keyof typeof NUMBER_MEASURES>
+      of={NUMBERS} title={t("number")} span={span} reads={reads} sums={all} by={(row) => row.number} nameOf={(number) => (number.startsWith("erased-") ? t("customerErased") : number || t("hidden"))} linkOf={linkOf}
       sources={NUMBER_SOURCES} dimension={of} whole={() => ({ channel: of === "called" ? ["call:outbound", ...campaigns] : ["call:inbound"] })}
       first={["callsAll", "answered", "abandoned", "served", "unserved", "waitMean"]}
       controls={<Segmented aria-label={t("numbers")} value={of} onChange={(of) => setFilters({ of })} options={[{ value: "dialled", label: t("ofDialled") }, { value: "callers", label: t("ofCallers") }, { value: "called", label: t("ofCalled") }]} />}

@@ -7,10 +7,11 @@ import { useFilters } from "../address";
 import { useText } from "../context";
 import { DateRange } from "../date-range";
 import { ExportButton } from "../export-button";
-import { useNamedFloor } from "../named-floor";
+import { useNames } from "../names";
 import { Hint, Sheet, Vacant } from "../parts";
-import { useGet } from "../query";
-import type { Page, Slot } from "../records";
+import { useRead } from "../read";
+import { zone } from "../workforce/week";
+import { REPORT_READ } from "./builder/api";
 import { Forecast } from "./forecast";
 import { workbook } from "./workbook";
 
@@ -21,7 +22,7 @@ const clockOf = (minute: number) => `${Math.floor(minute / 60)}:${String(minute 
 
 export function Staffing() {
   const { t, language } = useText();
-  const { queues } = useNamedFloor();
+  const name = useNames();
   const [filters, setFilters] = useFilters();
   const numberIn = (name: string, max: number) => (/^[1-9]\d*$/.test(filters[name] ?? "") ? Math.min(Number(filters[name]), max) : undefined);
   const weeks = WEEKS.find((weeks) => String(weeks) === filters["weeks"]) ?? 4;
@@ -29,9 +30,8 @@ export function Staffing() {
   const work = numberIn("work", 7_200) ?? 300;
   const queue = filters["queue"];
   const [to] = useState(Date.now);
-  const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
-  const path = `/api/v1/reports/staffing?from=${to - weeks * 7 * 86_400_000}&to=${to}&zone=${zone}&target_percent=${target}&threshold_seconds=${threshold}&conversation_seconds=${work}`;
-  const { answer, error } = useGet<Page<Slot>>(path, { keepsPrevious: true });
+  const query = { from: to - weeks * 7 * 86_400_000, to, zone: zone(), target_percent: target, threshold_seconds: threshold, conversation_seconds: work };
+  const { answer, error } = useRead("GET /reports/staffing", { query }, { ...REPORT_READ, keepsPrevious: true });
 
   const slots = answer?.items;
   const known = [...new Set(slots?.map((slot) => slot.queue))];
@@ -45,7 +45,7 @@ export function Staffing() {
 
   async function toExcel() {
     const columns = [{ title: t("queue"), kind: "text" as const }, { title: t("weekday"), kind: "text" as const }, { title: t("time"), kind: "seconds" as const }, { title: t("calls"), kind: "score" as const }, { title: t("aht"), kind: "seconds" as const }, { title: t("agents"), kind: "count" as const }, { title: t("serviceLevel"), kind: "percent" as const }, { title: t("forecastConversations"), kind: "score" as const }];
-    const rows = (slots ?? []).map((slot) => [queues[slot.queue]?.name ?? slot.queue, day(slot.weekday), slot.minute * 60, slot.calls, slot.aht_seconds, slot.agents, slot.service_level_percent / 100, slot.conversations]);
+    const rows = (slots ?? []).map((slot) => [name("queue", slot.queue), day(slot.weekday), slot.minute * 60, slot.calls, slot.aht_seconds, slot.agents, slot.service_level_percent / 100, slot.conversations]);
     return workbook([{ name: t("staffing"), columns, rows }]);
   }
 
@@ -54,7 +54,7 @@ export function Staffing() {
       title={t("staffing")} data-testid="report"
       extra={
         <>
-          <Select aria-label={t("queue")} value={shown ?? null} placeholder={t("queue")} onChange={(queue) => setFilters({ queue: queue ?? "" })} style={{ width: 180 }} options={known.map((id) => ({ value: id, label: queues[id]?.name ?? id }))} />
+          <Select aria-label={t("queue")} value={shown ?? null} placeholder={t("queue")} onChange={(queue) => setFilters({ queue: queue ?? "" })} style={{ width: 180 }} options={known.map((id) => ({ value: id, label: name("queue", id) }))} />
           <DateRange value={weeks} onChange={(weeks) => setFilters({ weeks: String(weeks) })} options={WEEKS.map((count) => ({ value: count, label: t("lastWeeks", { count }) }))} />
           <InputNumber aria-label={t("targetPercent")} suffix="%" min={1} max={99} precision={0} value={target} onChange={(value) => value && setFilters({ target: String(Math.round(value)) }, { replace: true })} style={{ width: 84 }} />
           <InputNumber aria-label={t("targetSeconds")} suffix={t("secondsUnit")} min={1} max={600} precision={0} value={threshold} onChange={(value) => value && setFilters({ seconds: String(Math.round(value)) }, { replace: true })} style={{ width: 84 }} />

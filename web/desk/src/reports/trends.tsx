@@ -12,10 +12,10 @@ import { DateRange } from "../date-range";
 import { Wrong } from "../orders/parts";
 import { Sheet, Vacant, When } from "../parts";
 import { KINDS } from "../quality/api";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import { Headings } from "../sales/parts";
 import type { Key } from "../text";
-import { REPORTS, useNames } from "./builder/api";
+import { REPORT_READ, useReportNames } from "./builder/api";
 import { linkToContact } from "./builder/contacts";
 
 const WINDOWS: Record<string, Key> = { 1: "trendHour", 24: "trendDay", 168: "trendWeek", 720: "trendMonth" };
@@ -25,24 +25,22 @@ const TERMS: Record<Http.TrendKind, [Key, string]> = {
   "order-type": ["trendOrderType", "channel"],
   result: ["rbResult", "result"],
   label: ["rbLabel", ""],
-  place: ["trendPlace", ""],
+  place: ["trendPlace", "area"],
   word: ["trendWord", ""],
 };
 
 export function Trends(): ReactElement {
   const { t } = useText();
-  const names = useNames();
+  const names = useReportNames();
   const [filters, setFilters] = useFilters();
   const hours = Object.keys(WINDOWS).find((hours) => hours === filters["hours"]) ?? "24";
-  const { answer, error } = useGet<Http.Trends>(`${REPORTS}/trends?hours=${hours}`, {
-    after: ({ subject, what }) => subject === "reports" && what === "surge",
-  });
+  const { answer, error } = useRead("GET /reports/trends", { query: { hours: Number(hours) } }, REPORT_READ);
 
   function table(rows: [at: number, trend: Http.Trend][]): ReactElement {
     return (
       <div className="wide staff-page">
         <table className="list">
-          <Headings texts={["trendTerm", "rbKind", "trendExamples"]} figures={["rbContacts", "trendExpected"]} />
+          <Headings texts={["trendTerm", "kind", "trendExamples"]} figures={["rbContacts", "trendExpected"]} />
           <tbody>
             {rows.map(([at, { kind, term, count, expected, examples }]) => (
               <tr key={`${at} ${kind} ${term}`}>

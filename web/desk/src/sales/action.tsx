@@ -1,18 +1,19 @@
 // The dialog that records a payment, a shipment, a delivery, a return, a refund or a cancellation.
 
 import { Input, InputNumber } from "antd";
-import { type ReactElement, useState } from "react";
+import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
+import { useForm } from "../form";
+import type { Call } from "../routes";
 import type { Key } from "../text";
-import { useSend } from "./api";
 import { typedMoney } from "./money";
 import { amountOf, Field, SaveDialog } from "./parts";
 
 export type Action = Http.SalesAction["action"];
 
-const PAYMENT: Record<string, Key> = { amount: "salesAmount", method: "salesMethod" };
+const PAYMENT: Record<string, Key> = { amount: "amount", method: "salesMethod" };
 
 /** What each action asks for, by its name in the request. */
 const INPUTS: Record<Action, Record<string, Key>> = {
@@ -20,8 +21,8 @@ const INPUTS: Record<Action, Record<string, Key>> = {
   refund: PAYMENT,
   ship: { carrier: "salesCarrier", tracking: "salesTracking" },
   deliver: {},
-  return: { reason: "salesReason" },
-  cancel: { reason: "salesReason" },
+  return: { reason: "reason" },
+  cancel: { reason: "reason" },
   "set-address": { address: "salesAddress" },
 };
 
@@ -31,35 +32,33 @@ interface Props {
   order: Http.SalesOrder;
   /** Of its work order. */
   fields: Http.WorkOrder["fields"];
-  done: () => void;
   close: () => void;
 }
 
-export function ActionDialog({ action, title, order, fields, done, close }: Props): ReactElement {
+export function ActionDialog({ action, title, order, fields, close }: Props): ReactElement {
   const { t } = useText();
-  const send = useSend();
-  const [typed, setTyped] = useState<Record<string, string | undefined>>({
-    ...fields,
-    amount: typedMoney(Math.abs(order.balance)),
-  });
-  const [returned, setReturned] = useState(new Map<string, number>());
+  const texts: Record<string, string | undefined> = { ...fields, amount: typedMoney(Math.abs(order.balance)) };
+  const saved = { typed: texts, returned: {} as Record<string, number> };
+  const form = useForm({ name: `sales-order.${order.number}.${action}`, saved });
+  const { typed, returned } = form.value;
   const inputs = Object.entries(INPUTS[action]);
+  const needsAddress = action === "ship" && !fields["address"];
 
-  async function save(): Promise<void> {
+  async function save(call: Call): Promise<void> {
+    const path = { order: order.number };
     const values = inputs.map(([name]) => [
       name,
       name === "amount" ? amountOf(t, typed[name] ?? "") : (typed[name] ?? ""),
     ]);
-    const lines = [...returned]
-      .filter(([, quantity]) => quantity > 0)
-      .map(([product, quantity]) => ({ product, quantity }));
+    const lines = Object.entries(returned).flatMap(([product, quantity]) => (quantity ? [{ product, quantity }] : []));
     if (action === "return" && lines.length === 0) throw new Error(t("salesReturnEmpty"));
-    await send("POST", `orders/${order.number}`, {
-      action,
-      ...Object.fromEntries(values),
-      ...(action === "return" && { lines }),
-    });
-    done();
+    if (needsAddress) {
+      const address = typed["address"]?.trim();
+      if (!address) throw new Error(t("salesShipNeedsAddress"));
+      await call("POST /sales/orders/{order}", { path, json: { action: "set-address", address } });
+    }
+    const json = { action, ...Object.fromEntries(values), ...(action === "return" && { lines }) };
+    await call("POST /sales/orders/{order}", { path, json });
   }
 
   function returnedLine({ product, name, quantity, returned: before }: Http.SalesLine): ReactElement {
@@ -71,8 +70,8 @@ export function ActionDialog({ action, title, order, fields, done, close }: Prop
           min={0}
           max={quantity - before}
           precision={0}
-          value={returned.get(product) ?? 0}
-          onChange={(count) => setReturned(new Map(returned).set(product, count ?? 0))}
+          value={returned[product] ?? 0}
+          onChange={(count) => form.change({ returned: { ...returned, [product]: count ?? 0 } })}
         />
         <span className="soft number">/ {quantity - before}</span>
       </div>
@@ -84,16 +83,17 @@ export function ActionDialog({ action, title, order, fields, done, close }: Prop
       title={`${title} · ${order.number}`}
       buttons={[t("salesConfirm"), t("salesDismiss")]}
       isDangerous={action === "cancel"}
+      form={form}
       save={save}
       close={close}
     >
       {action === "return" && order.lines.filter((line) => line.returned < line.quantity).map(returnedLine)}
-      {inputs.map(([name, label]) => (
+      {Object.entries({ ...(needsAddress && INPUTS["set-address"]), ...INPUTS[action] }).map(([name, label]) => (
         <Field key={name} label={t(label)}>
           <Input.TextArea
             autoSize
             value={typed[name]}
-            onChange={({ target }) => setTyped({ ...typed, [name]: target.value })}
+            onChange={({ target }) => form.change({ typed: { ...typed, [name]: target.value } })}
           />
         </Field>
       ))}

@@ -4,33 +4,27 @@ import { Button, Select } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
-import { linkTo, useFilters, useNavigateIfShown } from "../address";
-import { useDesk, useText } from "../context";
+import { linkTo, useFilters } from "../address";
+import { useText } from "../context";
 import { More } from "../customers/more";
-import { useShown } from "../desk";
-import { nameIn } from "../house";
 import { ImportButton } from "../imports/button";
 import { IMPORT_WITHIN_MS } from "../imports/spreadsheet";
 import { useJob } from "../jobs/follow";
-import { usePages } from "../paging";
+import { useNames } from "../names";
 import { Sheet, Vacant, When } from "../parts";
-import { refresh } from "../query";
+import { usePagedRead, useRead } from "../read";
 import { zone } from "../workforce/week";
-import { SALES, useCatalogue } from "./api";
 import { money } from "./money";
 import { NewSalesOrderDialog } from "./new-order";
 import { BalanceMark, Headings, STATES, StateMark } from "./parts";
 
-const REFRESH_MS = 10_000;
-
 export function Orders({ mayImport }: { mayImport: boolean }): ReactElement {
   const { job, run } = useJob();
   const { t } = useText();
-  const navigate = useNavigateIfShown();
   const [{ show = "", dialog }, setFilters] = useFilters();
-  const isOnSale = useCatalogue().answer?.products.some(({ retired }) => !retired);
-  const filter = show && `&${show in STATES ? "state" : "balance"}=${encodeURIComponent(show)}`;
-  const orders = usePages<Http.SalesOrder>(`${SALES}/orders?limit=50${filter}`, REFRESH_MS);
+  const isOnSale = useRead("GET /sales/products", {}).answer?.products.some(({ retired }) => !retired);
+  const filter = show && { [show in STATES ? "state" : "balance"]: show };
+  const orders = usePagedRead("GET /sales/orders", { query: { limit: 50, ...filter } });
   const options = [
     { value: "", label: t("salesAllOrders") },
     ...Object.entries(STATES).map(([value, [key]]) => ({ value, label: t(key) })),
@@ -40,7 +34,7 @@ export function Orders({ mayImport }: { mayImport: boolean }): ReactElement {
   const tools = (
     <>
       <Select
-        aria-label={t("salesState")}
+        aria-label={t("status")}
         style={{ minWidth: 160 }}
         value={show}
         options={options}
@@ -49,10 +43,11 @@ export function Orders({ mayImport }: { mayImport: boolean }): ReactElement {
       {mayImport && (
         <ImportButton
           label={t("salesImport")}
-          route={`${SALES}/import?${new URLSearchParams({ zone: zone() })}`}
+          route="POST /sales/import"
+          input={{ query: { zone: zone() } }}
           limitMib={8}
           job={job}
-          run={(path, file) => run(path, file, IMPORT_WITHIN_MS).finally(() => refresh(SALES))}
+          run={(input) => run("POST /sales/import", input, IMPORT_WITHIN_MS)}
         />
       )}
       <Button className="sales-end" type="primary" disabled={!isOnSale} onClick={() => setFilters({ dialog: "new" })}>
@@ -69,23 +64,18 @@ export function Orders({ mayImport }: { mayImport: boolean }): ReactElement {
       )}
       {orders.items?.length ? <Rows orders={orders.items} /> : null}
       <More of={orders} />
-      {dialog === "new" && (
-        <NewSalesOrderDialog
-          close={() => setFilters({ dialog: undefined }, { replace: true })}
-          onSaved={(_, number) => navigate(`/orders/${number}`, { replace: true })}
-        />
-      )}
+      {dialog === "new" && <NewSalesOrderDialog />}
     </Sheet>
   );
 }
 
 function Rows({ orders }: { orders: Http.SalesOrder[] }): ReactElement {
-  const house = useShown(useDesk().directory.house);
+  const name = useNames();
   return (
     <div className="wide">
       <table className="list sales-table" style={{ minWidth: 720 }}>
         <Headings
-          texts={["salesNumber", "salesDate", "salesProducts", "salesSeller", "salesState", "salesPayment"]}
+          texts={["salesNumber", "date", "salesProducts", "salesSeller", "status", "salesPayment"]}
           figures={["salesNet"]}
         />
         <tbody>
@@ -104,7 +94,7 @@ function Rows({ orders }: { orders: Http.SalesOrder[] }): ReactElement {
                   .join(", ")}
                 {order.lines.length > 3 && " …"}
               </td>
-              <td>{order.sold_by && nameIn(house, order.sold_by)}</td>
+              <td>{name("person", order.sold_by)}</td>
               <td>
                 <StateMark order={order} />
               </td>

@@ -1,25 +1,30 @@
 // Small pieces of the sales pages: labelled fields, a dialog that saves, and the names of states and segments.
 
+import "./text";
 import "./sales.css";
 
-import { Modal } from "antd";
-import type { ReactElement, ReactNode } from "react";
+import { Button, Modal } from "antd";
+import { type ReactElement, type ReactNode, useRef } from "react";
 import type { Http } from "tandem-client";
 
 import { type Text, useText } from "../context";
+import { FormNotice, type FormState } from "../form";
 import type { Colour } from "../frame/theme";
-import { useWork } from "../orders/asking";
+import { readAgain } from "../freshness";
 import { Wrong } from "../orders/parts";
 import { Mark } from "../parts";
+import { Cancelled } from "../refused";
+import type { Call, Route } from "../routes";
 import type { Key } from "../text";
+import { useWrite } from "../write";
 import { hundredthsOf, money } from "./money";
 
 export const STATES: Record<Http.SalesState, [Key, Colour]> = {
   open: ["salesOpen", "rings"],
   shipped: ["salesShipped", "writes"],
-  delivered: ["salesDelivered", "free"],
+  delivered: ["delivered", "free"],
   returned: ["salesReturned", "away"],
-  cancelled: ["salesCancelled", "away"],
+  cancelled: ["o_cancelled", "away"],
 };
 
 const STANDARD_SEGMENTS: Record<string, Key> = {
@@ -88,16 +93,23 @@ export function Field({ label, children }: { label: string; children: ReactNode 
   );
 }
 
+export type Fact = [label: string, value: ReactNode];
+
+/** Leaves out those without a value. */
+export function Facts({ of }: { of: Fact[] }): ReactElement {
+  const row = ([place, [label, value]]: [number, Fact]): ReactNode =>
+    value ? (
+      <div key={place}>
+        <dt>{label}</dt>
+        <dd>{value}</dd>
+      </div>
+    ) : null;
+  return <dl className="sales-facts">{[...of.entries()].map(row)}</dl>;
+}
+
 /** The headings of a table: those of texts, then those of figures. */
-export function Headings({
-  texts,
-  figures = [],
-  children,
-}: {
-  texts: Key[];
-  figures?: Key[];
-  children?: ReactNode;
-}): ReactElement {
+export function Headings(props: { texts: Key[]; figures?: Key[]; children?: ReactNode }): ReactElement {
+  const { texts, figures = [], children } = props;
   const { t } = useText();
   return (
     <thead>
@@ -113,9 +125,25 @@ export function Headings({
   );
 }
 
-interface DialogProps {
+export function EditCell({ name, edit }: { name: string; edit: () => void }): ReactElement {
+  const label = useText().t("edit");
+  return (
+    <td className="number">
+      <Button size="small" aria-label={`${label} ${name}`} onClick={edit}>
+        {label}
+      </Button>
+    </td>
+  );
+}
+
+interface DialogProps<T> {
+  /** For a save that has no version: this is read again just before, so that a colleague's last change is merged. */
+  reads?: Route;
   title: string;
-  save: () => Promise<unknown>;
+  /** Without it, the form's own `save` is used. */
+  save?: (call: Call) => Promise<unknown>;
+  /** What is typed in the dialog. Closing the dialog discards it. */
+  form?: FormState<T>;
   close: () => void;
   /** What the two buttons say, if not "Save" and "Cancel". */
   buttons?: [save: string, close: string];
@@ -124,34 +152,39 @@ interface DialogProps {
   children?: ReactNode;
 }
 
-/** Closes once `save` has succeeded, and otherwise shows why not. */
-export function SaveDialog({
-  title,
-  save,
-  close,
-  buttons,
-  isDangerous = false,
-  width = 520,
-  children,
-}: DialogProps): ReactElement {
+/** Closes once saving has succeeded, and otherwise shows why not. */
+export function SaveDialog<T>(props: DialogProps<T>): ReactElement {
+  const { title, save, form, close, buttons, isDangerous = false, width = 520, children } = props;
   const { t } = useText();
-  const work = useWork();
+  const { run, isBusy, error } = useWrite({ isInline: true });
+  const latest = useRef(props);
+  latest.current = props;
+  async function saveLatest(call: Call): Promise<unknown> {
+    if (props.reads) await readAgain(props.reads);
+    if ((latest.current.form?.conflicts.length ?? 0) > (form?.conflicts.length ?? 0)) throw new Cancelled();
+    return latest.current.save?.(call);
+  }
+  const submit = (): Promise<boolean> =>
+    form ? form.submit(save && ((_, call) => saveLatest(call))) : run(saveLatest);
   return (
     <Modal
       open
       title={title}
       width={width}
       maskClosable={false}
-      okText={buttons?.[0] ?? t("salesSave")}
+      okText={buttons?.[0] ?? t("keep")}
       cancelText={buttons?.[1] ?? t("cancel")}
       okButtonProps={{ danger: isDangerous }}
-      confirmLoading={work.isBusy}
-      onOk={() => work.does(() => save().then(close))}
-      onCancel={close}
+      confirmLoading={form?.isBusy ?? isBusy}
+      onOk={async () => (await submit()) && close()}
+      onCancel={() => {
+        form?.discard();
+        close();
+      }}
     >
       <div className="sales-form">
         {children}
-        <Wrong error={work.error} />
+        {form ? <FormNotice form={form} /> : <Wrong error={error} />}
       </div>
     </Modal>
   );

@@ -1,20 +1,22 @@
 // The product catalogue, and the form with which supervisors add and change products.
 
-import { Button, Checkbox, Input } from "antd";
+import { Button, Checkbox, Input, type InputProps } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
+import { useForm } from "../form";
 import { Wrong } from "../orders/parts";
 import { Mark, Sheet, Vacant } from "../parts";
-import { useCatalogue, useSend } from "./api";
+import { useRead } from "../read";
+import type { Call } from "../routes";
 import { money, typedMoney } from "./money";
-import { amountOf, checkedId, Field, Headings, SaveDialog, unusedId } from "./parts";
+import { amountOf, checkedId, EditCell, Field, Headings, SaveDialog, unusedId } from "./parts";
 
 export function Products({ mayEdit }: { mayEdit: boolean }): ReactElement {
   const { t } = useText();
-  const { answer, error } = useCatalogue();
-  const [editing, setEditing] = useState<{ product?: Http.Product }>();
+  const { answer, error } = useRead("GET /sales/products", {});
+  const [editing, setEditing] = useState<{ id?: string }>();
   const products = answer?.products ?? [];
   const add = mayEdit && (
     <Button className="sales-end" type="primary" onClick={() => setEditing({})}>
@@ -33,17 +35,7 @@ export function Products({ mayEdit }: { mayEdit: boolean }): ReactElement {
         <td className="number">{money(product.price)}</td>
         <td className="number">{product.sold.toLocaleString("en-GB")}</td>
         <td className="number">{money(product.revenue)}</td>
-        {mayEdit && (
-          <td className="number">
-            <Button
-              size="small"
-              aria-label={`${t("salesEdit")} ${product.name}`}
-              onClick={() => setEditing({ product })}
-            >
-              {t("salesEdit")}
-            </Button>
-          </td>
-        )}
+        {mayEdit && <EditCell name={product.name} edit={() => setEditing({ id: product.id })} />}
       </tr>
     );
   }
@@ -56,7 +48,7 @@ export function Products({ mayEdit }: { mayEdit: boolean }): ReactElement {
         <div className="wide" tabIndex={mayEdit ? undefined : 0}>
           <table className="list sales-table" style={{ minWidth: 640 }}>
             <Headings
-              texts={["salesName", "salesId", "salesCategory"]}
+              texts={["salesName", "salesId", "category"]}
               figures={["salesPrice", "salesSold", "salesRevenue"]}
             >
               {mayEdit && <td />}
@@ -65,53 +57,61 @@ export function Products({ mayEdit }: { mayEdit: boolean }): ReactElement {
           </table>
         </div>
       )}
-      {editing && <ProductForm product={editing.product} all={products} close={() => setEditing(undefined)} />}
+      {editing && <ProductForm id={editing.id} all={products} close={() => setEditing(undefined)} />}
     </Sheet>
   );
 }
 
 interface FormProps {
-  product: Http.Product | undefined;
+  id: string | undefined;
   all: Http.Product[];
   close: () => void;
 }
 
-function ProductForm({ product, all, close }: FormProps): ReactElement {
+function ProductForm({ id, all, close }: FormProps): ReactElement {
   const { t } = useText();
-  const send = useSend();
-  const [name, setName] = useState(product?.name ?? "");
-  const [typedId, setId] = useState(product?.id ?? unusedId("P", all));
-  const [category, setCategory] = useState(product?.category ?? "");
-  const [price, setPrice] = useState(product ? typedMoney(product.price) : "");
-  const [retired, setRetired] = useState(product?.retired ?? false);
+  const product = all.find((one) => one.id === id);
+  // The offer stays as it is, or a repeated save would add a second product.
+  const [offered] = useState(unusedId("P", all));
+  const saved = {
+    id: id ?? offered,
+    name: product?.name ?? "",
+    category: product?.category ?? "",
+    price: product ? typedMoney(product.price) : "",
+    retired: product?.retired ?? false,
+  };
+  const form = useForm({ name: `product.${id ?? ""}`, saved });
   const categories = new Set(all.flatMap(({ category }) => category ?? []));
+  const input = (key: "id" | "name" | "category" | "price", props?: InputProps): ReactElement => (
+    <Input {...props} value={form.value[key]} onChange={({ target }) => form.change({ [key]: target.value })} />
+  );
 
-  async function save(): Promise<void> {
-    const id = product?.id ?? checkedId(t, typedId, all);
-    await send("PUT", `products/${id}`, { name, category, price: amountOf(t, price), retired });
+  function save(call: Call): Promise<unknown> {
+    const { id: typedId, price, ...rest } = form.value;
+    const isOfferTaken = typedId === offered && all.some((one) => one.id === offered && one.name !== rest.name);
+    const path = { id: id ?? (isOfferTaken ? unusedId("P", all) : checkedId(t, typedId, all)) };
+    return call("PUT /sales/products/{id}", { path, json: { ...rest, price: amountOf(t, price) } });
   }
 
   return (
-    <SaveDialog title={t(product ? "salesEditProduct" : "salesAddProduct")} save={save} close={close}>
-      <Field label={t("salesName")}>
-        <Input value={name} onChange={({ target }) => setName(target.value)} />
-      </Field>
-      <Field label={t("salesPrice")}>
-        <Input inputMode="decimal" value={price} onChange={({ target }) => setPrice(target.value)} />
-      </Field>
-      <Field label={t("salesCategory")}>
-        <Input list="sales-categories" value={category} onChange={({ target }) => setCategory(target.value)} />
-      </Field>
+    <SaveDialog
+      title={t(product ? "salesEditProduct" : "salesAddProduct")}
+      form={form}
+      reads="GET /sales/products"
+      save={save}
+      close={close}
+    >
+      <Field label={t("salesName")}>{input("name")}</Field>
+      <Field label={t("salesPrice")}>{input("price", { inputMode: "decimal" })}</Field>
+      <Field label={t("category")}>{input("category", { list: "sales-categories" })}</Field>
       <datalist id="sales-categories">
         {[...categories].map((value) => (
           <option key={value} value={value} />
         ))}
       </datalist>
-      <Field label={t("salesId")}>
-        <Input disabled={Boolean(product)} value={typedId} onChange={({ target }) => setId(target.value)} />
-      </Field>
+      <Field label={t("salesId")}>{input("id", { disabled: Boolean(product) })}</Field>
       {product && (
-        <Checkbox checked={retired} onChange={({ target }) => setRetired(target.checked)}>
+        <Checkbox checked={form.value.retired} onChange={({ target }) => form.change({ retired: target.checked })}>
           {t("salesRetired")}
         </Checkbox>
       )}

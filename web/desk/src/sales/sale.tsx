@@ -1,17 +1,16 @@
 // The sale on the page of its work order: lines, payment, delivery and returns.
 
 import { Button, Spin } from "antd";
-import { type ReactElement, type ReactNode, useState } from "react";
+import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { Wrong } from "../orders/parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import type { Key } from "../text";
 import { type Action, ActionDialog } from "./action";
-import { SALES } from "./api";
 import { money } from "./money";
-import { BalanceMark, Headings, StateMark } from "./parts";
+import { BalanceMark, type Fact, Facts, Headings, StateMark } from "./parts";
 
 /** What can be done now, the likeliest first. */
 function actionsOf({ state, balance }: Http.SalesOrder, isSupervisor: boolean): [Action, Key][] {
@@ -29,36 +28,28 @@ function actionsOf({ state, balance }: Http.SalesOrder, isSupervisor: boolean): 
   return all.filter(([isPossible]) => isPossible).map(([, action, key]) => [action, key]);
 }
 
-export function Sale({ work, changed }: { work: Http.WorkOrder; changed: () => void }): ReactElement {
+export function Sale({ work }: { work: Http.WorkOrder }): ReactElement {
   const { t } = useText();
   const { role } = useDesk().person;
   const [chosen, choose] = useState<[Action, Key]>();
-  const { answer: order, error } = useGet<Http.SalesOrder>(`${SALES}/orders/${work.number}`, {
-    after: ({ subject, about }) => subject === "orders" && about === work.number,
-  });
+  const { answer: order, error } = useRead("GET /sales/orders/{order}", { path: { order: work.number } });
   if (!order) return error ? <Wrong error={error} /> : <Spin />;
   const { address, carrier, tracking } = work.fields;
-  const fact = (key: Key, value: ReactNode): ReactNode =>
-    value ? (
-      <div>
-        <dt>{t(key)}</dt>
-        <dd>{value}</dd>
-      </div>
-    ) : null;
+  const facts: Fact[] = [
+    [t("status"), <StateMark key="state" order={order} />],
+    [t("salesPayment"), <BalanceMark key="balance" order={order} />],
+    [t("salesPaid"), order.paid > 0 && money(order.paid)],
+    [t("salesRefunded"), order.refunded > 0 && money(order.refunded)],
+    [t("salesAddress"), address],
+    [t("salesCarrier"), carrier],
+    [t("salesTracking"), tracking],
+    // The text of the work order has one row for each line, and then the note.
+    [t("salesOrderNote"), work.text.split("\n").slice(order.lines.length).join("\n")],
+  ];
   return (
     <div className="stack" data-testid="sale">
       <Lines order={order} />
-      <dl className="sales-facts">
-        {fact("salesState", <StateMark order={order} />)}
-        {fact("salesPayment", <BalanceMark order={order} />)}
-        {fact("salesPaid", order.paid > 0 && money(order.paid))}
-        {fact("salesRefunded", order.refunded > 0 && money(order.refunded))}
-        {fact("salesAddress", address)}
-        {fact("salesCarrier", carrier)}
-        {fact("salesTracking", tracking)}
-        {/* The text of the work order has one row for each line, and then the note. */}
-        {fact("salesOrderNote", work.text.split("\n").slice(order.lines.length).join("\n"))}
-      </dl>
+      <Facts of={facts} />
       <div className="row no-print">
         {actionsOf(order, role === "supervisor" || role === "administrator").map(([action, key], place) => (
           <Button
@@ -77,7 +68,6 @@ export function Sale({ work, changed }: { work: Http.WorkOrder; changed: () => v
           title={t(chosen[1])}
           order={order}
           fields={work.fields}
-          done={changed}
           close={() => choose(undefined)}
         />
       )}
@@ -97,7 +87,7 @@ function Lines({ order }: { order: Http.SalesOrder }): ReactElement {
   );
   return (
     <table className="list sales-table">
-      <Headings texts={["salesProduct"]} figures={["salesPrice", "salesQuantity", "salesAmount"]} />
+      <Headings texts={["salesProduct"]} figures={["salesPrice", "salesQuantity", "amount"]} />
       <tbody>
         {order.lines.map(({ product, name, price, quantity, returned }) => (
           <tr key={product}>
@@ -112,7 +102,7 @@ function Lines({ order }: { order: Http.SalesOrder }): ReactElement {
         ))}
       </tbody>
       <tfoot>
-        {sum("salesTotal", order.total)}
+        {sum("whole", order.total)}
         {order.net !== order.total && sum("salesNet", order.net)}
       </tfoot>
     </table>

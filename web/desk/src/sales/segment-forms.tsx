@@ -5,8 +5,10 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
+import { useForm } from "../form";
 import { Hint } from "../parts";
-import { useCatalogue, useSend } from "./api";
+import { useRead } from "../read";
+import type { Call } from "../routes";
 import { typedMoney } from "./money";
 import { amountOf, checkedId, Field, SaveDialog, unusedId } from "./parts";
 
@@ -24,6 +26,8 @@ const THRESHOLDS = [
   ["money", "salesMoneyAtLeast"],
 ] as const;
 
+type Threshold = keyof Http.ValueThresholds;
+
 interface SegmentProps {
   segment: Http.SegmentSize | undefined;
   all: Http.SegmentSize[];
@@ -32,16 +36,17 @@ interface SegmentProps {
 
 export function SegmentForm({ segment, all, close }: SegmentProps): ReactElement {
   const { t } = useText();
-  const send = useSend();
-  const products = useCatalogue().answer?.products ?? [];
-  const [typedId, setId] = useState(segment?.id ?? unusedId("segment", all));
-  const [rule, setRule] = useState<Http.SegmentRule>(segment?.rule ?? { name: "" });
+  const products = useRead("GET /sales/products", {}).answer?.products ?? [];
+  const [offered] = useState(unusedId("segment", all));
+  const saved: Http.SegmentRule & { id: string } = { id: segment?.id ?? offered, name: "", ...segment?.rule };
+  const form = useForm({ name: `segment.${segment?.id ?? ""}`, saved });
+  const { id, ...rule } = form.value;
   const [isDeleting, setDeleting] = useState(false);
   const categories = [...new Set(products.flatMap(({ category }) => category ?? []))];
 
   function range([key, label]: (typeof RANGES)[number]): ReactElement {
     const [low = 1, high = 5] = rule[key] ?? [];
-    const set = (low: number, high: number): void => setRule({ ...rule, [key]: [low, high] });
+    const set = (low: number, high: number): void => form.change({ [key]: [low, high] });
     return (
       <div key={key} className="sales-line">
         <span>{t(label)}</span>
@@ -68,17 +73,25 @@ export function SegmentForm({ segment, all, close }: SegmentProps): ReactElement
         title={t("salesDeleteSegment")}
         buttons={[t("salesDeleteSegment"), t("cancel")]}
         isDangerous
-        save={() => send("DELETE", `segments/${segment.id}`)}
+        form={form}
+        save={(call) => call("DELETE /sales/segments/{id}", { path: { id } })}
         close={close}
       >
-        {t("salesDeleteAsk", { name: segment.rule?.name ?? segment.id })}
+        {t("salesDeleteAsk", { name: saved.name })}
       </SaveDialog>
     );
-  const save = async (): Promise<void> => send("PUT", `segments/${segment?.id ?? checkedId(t, typedId, all)}`, rule);
+  const save = (call: Call): Promise<unknown> =>
+    call("PUT /sales/segments/{id}", { path: { id: segment?.id ?? checkedId(t, id, all) }, json: rule });
   return (
-    <SaveDialog title={t(segment ? "salesEditSegment" : "salesAddSegment")} save={save} close={close}>
+    <SaveDialog
+      title={t(segment ? "salesEditSegment" : "salesAddSegment")}
+      form={form}
+      reads="GET /sales/segments"
+      save={save}
+      close={close}
+    >
       <Field label={t("salesName")}>
-        <Input value={rule.name} onChange={({ target }) => setRule({ ...rule, name: target.value })} />
+        <Input value={rule.name} onChange={({ target }) => form.change({ name: target.value })} />
       </Field>
       {RANGES.map(range)}
       <Field label={t("salesBoughtProduct")}>
@@ -88,7 +101,7 @@ export function SegmentForm({ segment, all, close }: SegmentProps): ReactElement
           optionFilterProp="label"
           options={products.map(({ id, name }) => ({ value: id, label: name }))}
           value={rule.product ?? null}
-          onChange={(product) => setRule({ ...rule, product: product ?? null })}
+          onChange={(product) => form.change({ product: product ?? null })}
         />
       </Field>
       <Field label={t("salesBoughtCategory")}>
@@ -97,11 +110,11 @@ export function SegmentForm({ segment, all, close }: SegmentProps): ReactElement
           showSearch
           options={categories.map((value) => ({ value }))}
           value={rule.category ?? null}
-          onChange={(category) => setRule({ ...rule, category: category ?? null })}
+          onChange={(category) => form.change({ category: category ?? null })}
         />
       </Field>
       <Field label={t("salesId")}>
-        <Input disabled={Boolean(segment)} value={typedId} onChange={({ target }) => setId(target.value)} />
+        <Input disabled={Boolean(segment)} value={id} onChange={({ target }) => form.change({ id: target.value })} />
       </Field>
       {segment && (
         <div>
@@ -114,36 +127,28 @@ export function SegmentForm({ segment, all, close }: SegmentProps): ReactElement
   );
 }
 
-export function ThresholdsForm({
-  thresholds,
-  close,
-}: {
-  thresholds: Http.ValueThresholds;
-  close: () => void;
-}): ReactElement {
+export function ThresholdsForm({ of, close }: { of: Http.ValueThresholds; close: () => void }): ReactElement {
   const { t } = useText();
-  const send = useSend();
-  const [typed, setTyped] = useState({
-    recency_days: thresholds.recency_days.map(String),
-    frequency: thresholds.frequency.map(String),
-    money: thresholds.money.map(typedMoney),
-  });
+  // By place, since a list would be merged by its values.
+  const texts = (key: Threshold, write: (value: number) => string): [string, string][] =>
+    of[key].map((value, place) => [`${key} ${place}`, write(value)]);
+  const saved = [...texts("recency_days", String), ...texts("frequency", String), ...texts("money", typedMoney)];
+  const form = useForm({ name: "sales-thresholds", saved: Object.fromEntries(saved) });
   const scores = [2, 3, 4, 5].map((score) => t("salesScore", { score }));
 
-  function whole(text: string): number {
+  function read(key: Threshold, place: number): number {
+    const text = form.value[`${key} ${place}`] ?? "";
+    if (key === "money") return amountOf(t, text);
     if (!/^\d{1,4}$/.test(text.trim())) throw new Error(t("salesWholeInvalid"));
     return Number(text);
   }
-  const save = async (): Promise<void> =>
-    send("PUT", "thresholds", {
-      recency_days: typed.recency_days.map(whole),
-      frequency: typed.frequency.map(whole),
-      money: typed.money.map((text) => amountOf(t, text)),
-    });
+
+  function save(call: Call): Promise<unknown> {
+    const rows = THRESHOLDS.map(([key]) => [key, scores.map((_, place) => read(key, place))]);
+    return call("PUT /sales/thresholds", { json: Object.fromEntries(rows) });
+  }
 
   function row([key, label]: (typeof THRESHOLDS)[number]): ReactElement {
-    const set = (place: number, text: string): void =>
-      setTyped({ ...typed, [key]: typed[key].map((old, at) => (at === place ? text : old)) });
     return (
       <tr key={key}>
         <th scope="row">{t(label)}</th>
@@ -152,8 +157,8 @@ export function ThresholdsForm({
             <Input
               aria-label={`${t(label)}, ${score}`}
               inputMode="decimal"
-              value={typed[key][place]}
-              onChange={({ target }) => set(place, target.value)}
+              value={form.value[`${key} ${place}`]}
+              onChange={({ target }) => form.change({ [`${key} ${place}`]: target.value })}
             />
           </td>
         ))}
@@ -162,7 +167,14 @@ export function ThresholdsForm({
   }
 
   return (
-    <SaveDialog title={t("salesThresholds")} width={720} save={save} close={close}>
+    <SaveDialog
+      title={t("salesThresholds")}
+      width={720}
+      form={form}
+      reads="GET /sales/segments"
+      save={save}
+      close={close}
+    >
       <Hint>{t("salesThresholdsHint")}</Hint>
       <div className="wide">
         <table className="list sales-table sales-thresholds">

@@ -1,20 +1,18 @@
 // The segments of customers: their shares in a chart, their sizes, and their members.
 
 import { Button, Drawer, Spin } from "antd";
-import { type ReactElement, type ReactNode, useState } from "react";
+import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { linkTo, useFilters } from "../address";
 import { useText } from "../context";
 import { More } from "../customers/more";
 import { Wrong } from "../orders/parts";
-import { usePages } from "../paging";
 import { Hint, Sheet } from "../parts";
-import { useGet } from "../query";
+import { usePagedRead, useRead } from "../read";
 import { Chart, type Series } from "../reports/chart";
-import { SALES } from "./api";
 import { money } from "./money";
-import { day, Headings, segmentName } from "./parts";
+import { day, EditCell, Headings, segmentName } from "./parts";
 import { SegmentForm, ThresholdsForm } from "./segment-forms";
 
 const percent = (value: number): string => `${Math.round(value)}%`;
@@ -22,8 +20,8 @@ const percent = (value: number): string => `${Math.round(value)}%`;
 export function Segments(): ReactElement {
   const { t } = useText();
   const [{ segment: shownId, dialog }, setFilters] = useFilters();
-  const [editing, setEditing] = useState<{ segment?: Http.SegmentSize }>();
-  const { answer, error } = useGet<Http.SegmentOverview>(`${SALES}/segments`, { everyMs: 60_000 });
+  const [editing, setEditing] = useState<{ id?: string }>();
+  const { answer, error } = useRead("GET /sales/segments", {});
   if (!answer) return error ? <Wrong error={error} /> : <Spin />;
   const { segments, thresholds } = answer;
   const [standard, custom] = [segments.filter(({ rule }) => !rule), segments.filter(({ rule }) => rule)];
@@ -36,15 +34,6 @@ export function Segments(): ReactElement {
     { name: t("salesCustomers"), tone: "rings", values: shares("customers") },
     { name: t("salesRevenue"), tone: "free", values: shares("money") },
   ];
-  const editButton = (segment: Http.SegmentSize): ReactElement => (
-    <Button
-      size="small"
-      aria-label={`${t("salesEdit")} ${segmentName(t, segment)}`}
-      onClick={() => setEditing({ segment })}
-    >
-      {t("salesEdit")}
-    </Button>
-  );
   return (
     <div className="stack">
       <Wrong error={error} />
@@ -77,30 +66,35 @@ export function Segments(): ReactElement {
         }
         data-testid="custom-segments"
       >
-        {custom.length > 0 ? <Sizes segments={custom} action={editButton} /> : <Hint>{t("salesCustomHint")}</Hint>}
+        {custom.length > 0 ? (
+          <Sizes segments={custom} edit={(id) => setEditing({ id })} />
+        ) : (
+          <Hint>{t("salesCustomHint")}</Hint>
+        )}
       </Sheet>
       {shown && <Members key={shown.id} segment={shown} close={() => setFilters({ segment: undefined })} />}
-      {editing && <SegmentForm segment={editing.segment} all={segments} close={() => setEditing(undefined)} />}
+      {editing && (
+        <SegmentForm
+          segment={segments.find(({ id }) => id === editing.id)}
+          all={segments}
+          close={() => setEditing(undefined)}
+        />
+      )}
       {dialog === "thresholds" && (
-        <ThresholdsForm thresholds={thresholds} close={() => setFilters({ dialog: undefined }, { replace: true })} />
+        <ThresholdsForm of={thresholds} close={() => setFilters({ dialog: undefined }, { replace: true })} />
       )}
     </div>
   );
 }
 
-function Sizes({
-  segments,
-  action,
-}: {
-  segments: Http.SegmentSize[];
-  action?: (segment: Http.SegmentSize) => ReactNode;
-}): ReactElement {
+/** With `edit`, each row has a button for it. */
+function Sizes({ segments, edit }: { segments: Http.SegmentSize[]; edit?: (id: string) => void }): ReactElement {
   const { t } = useText();
   return (
     <div className="wide">
       <table className="list sales-table">
-        <Headings texts={["salesSegment", "salesId"]} figures={["salesCustomers", "salesRevenue"]}>
-          {action && <td />}
+        <Headings texts={["salesSegment"]} figures={["salesCustomers", "salesRevenue"]}>
+          {edit && <td />}
         </Headings>
         <tbody>
           {segments.map((segment) => (
@@ -108,12 +102,9 @@ function Sizes({
               <th scope="row">
                 <a href={`#/sales/segments?segment=${segment.id}`}>{segmentName(t, segment)}</a>
               </th>
-              <td className="soft">
-                <code>{segment.id}</code>
-              </td>
               <td className="number">{segment.customers.toLocaleString("en-GB")}</td>
               <td className="number">{money(segment.money)}</td>
-              {action && <td className="number">{action(segment)}</td>}
+              {edit && <EditCell name={segmentName(t, segment)} edit={() => edit(segment.id)} />}
             </tr>
           ))}
         </tbody>
@@ -124,7 +115,7 @@ function Sizes({
 
 function Members({ segment, close }: { segment: Http.SegmentSize; close: () => void }): ReactElement {
   const { t, language } = useText();
-  const members = usePages<Http.SegmentMember>(`${SALES}/segments/${segment.id}/members?limit=50`);
+  const members = usePagedRead("GET /sales/segments/{id}/members", { path: { id: segment.id }, query: { limit: 50 } });
   return (
     <Drawer open title={segmentName(t, segment)} size={720} onClose={close}>
       {members.items?.length === 0 && <Hint>{t("salesNoMembers")}</Hint>}

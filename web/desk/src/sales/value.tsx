@@ -4,16 +4,15 @@ import { Button } from "antd";
 import type { ReactElement, ReactNode } from "react";
 import type { Http } from "tandem-client";
 
-import { useFilters, useNavigateIfShown } from "../address";
+import { useFilters } from "../address";
 import { useText } from "../context";
 import { Wrong } from "../orders/parts";
 import { Hint, Sheet } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import type { Key } from "../text";
-import { SALES, useCatalogue } from "./api";
 import { money } from "./money";
 import { NewSalesOrderDialog } from "./new-order";
-import { day, segmentName } from "./parts";
+import { day, Facts, segmentName } from "./parts";
 
 /** Products that are named. The others are counted. */
 const ITEMS_SHOWN = 10;
@@ -21,10 +20,9 @@ const ITEMS_SHOWN = 10;
 /** Shows nothing in a call centre without products. */
 export function CustomerValue({ id }: { id: string }): ReactNode {
   const { t } = useText();
-  const navigate = useNavigateIfShown();
   const [{ dialog }, setFilters] = useFilters();
-  const products = useCatalogue().answer?.products ?? [];
-  const { answer, error } = useGet<Http.ValueProfile>(products.length > 0 ? `${SALES}/customers/${id}` : undefined);
+  const products = useRead("GET /sales/products", {}).answer?.products ?? [];
+  const { answer, error } = useRead("GET /sales/customers/{id}", products.length > 0 ? { path: { id } } : undefined);
   if (products.length === 0) return null;
   const sell = products.some(({ retired }) => !retired) && (
     <Button size="small" onClick={() => setFilters({ dialog: "sale" })}>
@@ -34,19 +32,13 @@ export function CustomerValue({ id }: { id: string }): ReactNode {
   return (
     <Sheet title={t("salesValue")} extra={sell} data-testid="value">
       <Wrong error={error} />
-      {answer && <Facts profile={answer} />}
-      {dialog === "sale" && (
-        <NewSalesOrderDialog
-          customer={id}
-          close={() => setFilters({ dialog: undefined }, { replace: true })}
-          onSaved={(_, number) => navigate(`/orders/${number}`, { replace: true })}
-        />
-      )}
+      {answer && <Value profile={answer} />}
+      {dialog === "sale" && <NewSalesOrderDialog customer={id} />}
     </Sheet>
   );
 }
 
-function Facts({ profile: { value, segments, items } }: { profile: Http.ValueProfile }): ReactElement {
+function Value({ profile: { value, segments, items } }: { profile: Http.ValueProfile }): ReactElement {
   const { t, language } = useText();
   if (!value) return <Hint>{t("salesNoValue")}</Hint>;
   const scored = (figure: string | number, score: number): ReactElement => (
@@ -64,14 +56,5 @@ function Facts({ profile: { value, segments, items } }: { profile: Http.ValuePro
     ["salesSpent", scored(money(value.money), value.scores.money)],
     ["salesItems", bought.join("\n")],
   ];
-  return (
-    <dl className="sales-facts">
-      {facts.map(([key, value]) => (
-        <div key={key}>
-          <dt>{t(key)}</dt>
-          <dd>{value}</dd>
-        </div>
-      ))}
-    </dl>
-  );
+  return <Facts of={facts.map(([key, value]) => [t(key), value])} />;
 }

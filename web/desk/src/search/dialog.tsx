@@ -20,9 +20,9 @@ import { useDesk, useText } from "../context";
 import { errorText } from "../errors";
 import { ownCall } from "../floor";
 import { occasionOf } from "../knowledge/asking";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import { Hit } from "./hit";
-import { groupsOf, KINDS, type Missing, missingOf } from "./results";
+import { type Group, groupsOf, KINDS, type Missing, missingOf, shownOf, titleOf } from "./results";
 import { useSettings } from "./settings";
 
 const Reading = lazy(() => import("../knowledge/reading").then((module) => ({ default: module.Reading })));
@@ -94,17 +94,13 @@ interface Props {
 
 function MissingParts({ missing, again }: { missing: Missing[]; again: () => void }): ReactElement {
   const { t, language } = useText();
-  const titleOf = (kind: string): string => {
-    const title = KINDS[kind]?.title;
-    return title ? t(title) : kind;
-  };
   return (
     <div role="alert" className="row search-failed">
       <div>
         {missing.map(({ error, kinds }) => (
           <div key={error.message}>
             {t("searchMissing", {
-              parts: kinds.map(titleOf).join(language === "zh" ? "、" : ", "),
+              parts: kinds.map((kind) => t(titleOf(kind))).join(language === "zh" ? "、" : ", "),
               error: errorText(language, error),
             })}
           </div>
@@ -123,8 +119,8 @@ function Finder({ close, article, read }: Props): ReactElement {
   const [typed, setTyped] = useState("");
   const [isComposing, setComposing] = useState(false);
   const [q, setQ] = useState("");
-  const [expanded, setExpanded] = useState<string>();
-  const limit = expanded === q ? HITS_MAX : HITS;
+  const [only, setOnly] = useState<string>();
+  const limit = only ? HITS_MAX : HITS;
   const [place, setPlace] = useState(0);
   // Enter may come before the answer.
   const [isEntered, setEntered] = useState(false);
@@ -134,20 +130,24 @@ function Finder({ close, article, read }: Props): ReactElement {
     return () => clearTimeout(timer);
   }, [typed, isComposing]);
 
-  const path = q.trim() ? `/api/v1/search?${new URLSearchParams({ q, limit: String(limit) })}` : undefined;
-  const { answer, error, isFetching, again } = useGet<Http.FeatureHits[]>(path, { keepsPrevious: true });
+  const input = q.trim() ? { query: { q, limit } } : undefined;
+  const { answer, error, isFetching, again } = useRead("GET /search", input, { keepsPrevious: true });
+  // Reading the same search again after a change is not shown as a new search.
+  const [answered, setAnswered] = useState<string>();
+  if (!isFetching && answered !== `${limit} ${q}`) setAnswered(`${limit} ${q}`);
   const hidden = useBranding().hidden_modules;
   const isShown = (kind: string): boolean => !hidden.some((module) => KINDS[kind]?.link("").startsWith(`#/${module}`));
-  const found = path && typed.trim() && !error ? (answer ?? []) : [];
+  const found = q.trim() && typed.trim() && !error ? (answer ?? []) : [];
   const records = groupsOf(found, q).filter(({ kind }) => isShown(kind));
   const missing = missingOf(found, isShown);
   const settings = useSettings(typed.trim() && q, limit);
-  const groups = useLocation().pathname.startsWith("/admin")
+  const all = useLocation().pathname.startsWith("/admin")
     ? [...settings.groups, ...records]
     : [...records, ...settings.groups];
+  const groups = shownOf(all, only);
   const hits = groups.flatMap((group) => group.hits);
   const chosen = hits[Math.min(place, hits.length - 1)];
-  const isCurrent = q === typed && !isFetching && !settings.isLoading;
+  const isCurrent = q === typed && answered === `${limit} ${q}` && !settings.isLoading;
   const idOf = (hit: Http.SearchHit): string => `${id}-${hit.kind}-${hit.id}`;
 
   function open(hit: Http.SearchHit): void {
@@ -167,6 +167,7 @@ function Finder({ close, article, read }: Props): ReactElement {
 
   function type(text: string): void {
     setTyped(text);
+    setOnly(undefined);
     setPlace(0);
     setEntered(false);
   }
@@ -184,6 +185,25 @@ function Finder({ close, article, read }: Props): ReactElement {
       setPlace(next);
       if (hits[next]) document.getElementById(idOf(hits[next]))?.scrollIntoView({ block: "nearest" });
     }
+  }
+
+  function kindButton({ kind, hits, isCut }: Group): ReactElement {
+    function toggle(): void {
+      setOnly(kind === only ? undefined : kind);
+      setPlace(0);
+      box.current?.focus();
+    }
+    return (
+      <Button
+        key={kind}
+        size="small"
+        className={kind === only ? "is-on" : ""}
+        aria-pressed={kind === only}
+        onClick={toggle}
+      >
+        {`${t(titleOf(kind))} ${hits.length}${isCut ? "+" : ""}`}
+      </Button>
+    );
   }
 
   function status(): string {
@@ -222,6 +242,7 @@ function Finder({ close, article, read }: Props): ReactElement {
           </div>
         )}
         {missing.length > 0 && <MissingParts missing={missing} again={again} />}
+        {(all.length > 1 || only || all[0]?.isCut) && <div className="row">{all.map(kindButton)}</div>}
         <div
           id={id}
           role="listbox"
@@ -232,26 +253,18 @@ function Finder({ close, article, read }: Props): ReactElement {
           hidden={hits.length === 0}
           onKeyDown={pressed}
         >
-          {groups.map(({ kind, hits: own, isCut }) => {
-            const title = t(KINDS[kind]?.title ?? "searchResults");
-            return (
-              <fieldset key={kind} aria-label={title}>
-                <div className="search-group" aria-hidden>
-                  {title} {isCut && <span>{t("searchCut", { count: own.length })}</span>}
-                </div>
-                {own.map((hit) => (
-                  <Hit key={hit.id} id={idOf(hit)} hit={hit} isChosen={hit === chosen} open={() => open(hit)} />
-                ))}
-              </fieldset>
-            );
-          })}
-        </div>
-        {groups.some(({ isCut }) => isCut) &&
-          (limit < HITS_MAX ? (
-            <Button onClick={() => setExpanded(q)}>{t("searchMore")}</Button>
-          ) : (
-            isCurrent && <div className="soft small">{t("searchNarrow")}</div>
+          {groups.map(({ kind, hits: own, isCut }) => (
+            <fieldset key={kind} aria-label={t(titleOf(kind))}>
+              <div className="search-group" aria-hidden>
+                {t(titleOf(kind))} {isCut && <span>{t("searchCut", { count: own.length })}</span>}
+              </div>
+              {own.map((hit) => (
+                <Hit key={hit.id} id={idOf(hit)} hit={hit} isChosen={hit === chosen} open={() => open(hit)} />
+              ))}
+            </fieldset>
           ))}
+        </div>
+        {only && isCurrent && groups[0]?.isCut && <div className="soft small">{t("searchNarrow")}</div>}
       </div>
       {article && (
         <div className="search-article">

@@ -15,22 +15,24 @@ function linkToTranscript(id: string): string {
   return id.includes("-") ? `#/messages?${new URLSearchParams({ recording: id })}` : linkTo.call(id);
 }
 
-/** In the order of the groups. */
+/** In the order of the groups. Articles come early, because the few that exist compete with years of records. */
 export const KINDS: Record<string, { title: Key; link: (id: string) => string }> = {
   customer: { title: "customers", link: linkTo.customer },
-  order: { title: "searchOrders", link: linkTo.order },
+  article: { title: "searchArticles", link: linkTo.article },
+  order: { title: "orders", link: linkTo.order },
   conversation: { title: "searchConversations", link: linkTo.conversation },
   call: { title: "calls", link: linkTo.call },
   transcript: { title: "searchTranscripts", link: linkToTranscript },
-  campaign: { title: "searchCampaigns", link: linkTo.campaign },
+  campaign: { title: "campaigns", link: linkTo.campaign },
   lead: { title: "planLeads", link: linkToLead },
-  article: { title: "searchArticles", link: linkTo.article },
   review: { title: "qaReviews", link: linkTo.review },
   report: { title: "reports", link: (id) => `#/reports/builder?saved=${id}` },
   course: { title: "searchCourses", link: (id) => `#/learning/courses/${id}` },
   setting: { title: "searchSettings", link: (address) => address },
-  exam: { title: "searchExams", link: (id) => `#/learning/exams/${id}` },
+  exam: { title: "exams", link: (id) => `#/learning/exams/${id}` },
 };
+
+export const titleOf = (kind: string): Key => KINDS[kind]?.title ?? "searchResults";
 
 export interface Group {
   kind: string;
@@ -48,6 +50,16 @@ export function groupsOf(found: Http.FeatureHits[], text: string): Group[] {
   });
   const isExact = ({ hits }: Group): number => Number(hits[0]?.id === text.trim());
   return groups.sort((one, other) => isExact(other) - isExact(one));
+}
+
+/** Hits of each group while there are several. */
+const HITS_BESIDE_OTHERS = 3;
+
+/** The group of this kind alone, or else the first hits of each, so that none pushes the next out of sight. */
+export function shownOf(groups: Group[], only: string | undefined): Group[] {
+  if (only || groups.length < 2) return groups.filter(({ kind }) => kind === (only ?? kind));
+  const cut = HITS_BESIDE_OTHERS;
+  return groups.map(({ kind, hits, isCut }) => ({ kind, hits: hits.slice(0, cut), isCut: isCut || hits.length > cut }));
 }
 
 /** The kinds that each feature finds. */

@@ -16,13 +16,9 @@ export const search = {
   searchAgain: ["Try again", "重试"],
   searchResults: ["Results", "搜索结果"],
   searchCut: ["First {count} shown", "仅显示前 {count} 条"],
-  searchMore: ["Show more results", "显示更多结果"],
   searchNarrow: ["There are more results. Add a word to narrow the search.", "还有更多结果，请增加关键词缩小范围。"],
-  searchOrders: ["Work orders", "工单"],
   searchConversations: ["Conversations", "会话"],
-  searchCampaigns: ["Campaigns", "外呼活动"],
   searchArticles: ["Articles", "知识"],
   searchCourses: ["Courses", "课程"],
   searchSettings: ["Settings", "设置"],
-  searchExams: ["Exams", "考试"],
 } as const;

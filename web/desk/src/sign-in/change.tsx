@@ -6,7 +6,7 @@ import type { Http } from "tandem-client";
 
 import type { Api, Person } from "../api";
 import { useText } from "../context";
-import { wrong } from "../desk";
+import { useWrite } from "../write";
 
 export type Action = "set" | "replace" | "remove";
 
@@ -20,6 +20,7 @@ interface Props {
   cancel: () => void;
 }
 
+const PATH = "/api/v1/second-factor";
 const BASE32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
 function newSecret(): string {
@@ -30,25 +31,15 @@ export default function ChangeFactor({ api, action, user, password, done, cancel
   const { t } = useText();
   const [secret] = useState(newSecret);
   const [changed, setChanged] = useState<Http.SecondFactorChanged>();
-  const [error, setError] = useState<string>();
-  const [isBusy, setBusy] = useState(false);
+  const { run, isBusy, error } = useWrite({ isInline: true, api });
 
-  async function send({ newCode, ...typed }: Record<string, string>): Promise<void> {
-    setBusy(true);
-    try {
+  const send = ({ newCode, ...typed }: Record<string, string>): Promise<boolean> =>
+    run(async () => {
       const json = { user, password, ...typed, new: action === "remove" ? null : { secret, code: newCode } };
-      const answer = await api.changeCredentials<Http.SecondFactorChanged>(
-        "/api/v1/second-factor",
-        json,
-        (of) => of.session,
-      );
+      const answer = await api.changeCredentials<Http.SecondFactorChanged>(PATH, json, (of) => of.session);
       if (action === "remove") done(answer.session);
       else setChanged(answer);
-    } catch (error) {
-      setError(wrong(error));
-    }
-    setBusy(false);
-  }
+    });
 
   if (changed) return <RecoveryCodes codes={changed.recovery_codes} done={() => done(changed.session)} />;
   const code = <Input required autoComplete="one-time-code" maxLength={40} />;

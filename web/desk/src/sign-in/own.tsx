@@ -2,12 +2,11 @@
 
 import { Button } from "antd";
 import { type ReactElement, type ReactNode, useState } from "react";
-import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import ChangeFactor, { type Action } from "./change";
 import { Sessions } from "./sessions";
 
@@ -15,11 +14,11 @@ import { Sessions } from "./sessions";
 export function OwnSignIn({ password }: { password: ReactNode }): ReactElement {
   const { t } = useText();
   const { api, person } = useDesk();
-  const { answer, error, again } = useGet<Http.SignInAccount>("/api/v1/sign-in/me");
+  const { answer, error, again } = useRead("GET /sign-in/me", {});
   const [action, setAction] = useState<Action>();
   const sessions = (
     <Sheet title={t("sessionsTitle")}>
-      <Sessions account="/api/v1/sign-in/me" />
+      <Sessions />
     </Sheet>
   );
   if (answer?.identity)
@@ -30,6 +29,7 @@ export function OwnSignIn({ password }: { password: ReactNode }): ReactElement {
       </div>
     );
   const count = answer?.recovery_codes_left ?? undefined;
+  // A change of credentials replaces the token, so it does not go through `call`.
   const close = (): void => {
     setAction(undefined);
     again();

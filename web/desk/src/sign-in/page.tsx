@@ -1,19 +1,18 @@
 // For administrators: whether the identity providers answer, how each person signs in, and resetting that.
 
-import { Alert, App, Button, Input, Modal, Popconfirm, Table } from "antd";
+import { Alert, App, Button, Input, Modal, Popconfirm } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
+import { useText } from "../context";
 import { errorText, sentence } from "../errors";
 import { Wrong } from "../orders/parts";
 import { Head, Hint, Mark, Sheet, Vacant } from "../parts";
-import { refresh, useGet } from "../query";
+import { useRead } from "../read";
+import { WideTable } from "../wide-table";
+import { useWrite } from "../write";
 import { Sessions } from "./sessions";
-
-const ACCOUNTS = "/api/v1/sign-in/accounts";
-const STATES = { invited: "accountInvited", active: "accountActive", suspended: "accountSuspended" } as const;
+import { stateOf } from "./state";
 
 const hasFactor = (account: Http.SignInAccount): boolean => typeof account.recovery_codes_left === "number";
 
@@ -26,8 +25,8 @@ export default function SignInPage(): ReactElement {
         <Button href="#/admin/second_factor">{t("factorRequire")}</Button>
       </Head>
       <div className="stack">
-        <ProviderStatus />
         <Accounts />
+        <ProviderStatus />
       </div>
     </>
   );
@@ -35,7 +34,7 @@ export default function SignInPage(): ReactElement {
 
 function ProviderStatus(): ReactElement {
   const { t, language } = useText();
-  const { answer, error } = useGet<Http.ProviderStatus[]>("/api/v1/sign-in/providers", { everyMs: 15_000 });
+  const { answer, error } = useRead("GET /sign-in/providers", {}, { everyMs: 15_000 });
   return (
     <Sheet title={t("ssoTitle")}>
       <Wrong error={error} />
@@ -60,7 +59,7 @@ function ProviderStatus(): ReactElement {
 
 function Accounts(): ReactElement {
   const { t } = useText();
-  const { answer = [], error } = useGet<Http.SignInAccount[]>(ACCOUNTS);
+  const { answer = [], error } = useRead("GET /sign-in/accounts", {});
   const [wanted, setWanted] = useState("");
   const [listed, setListed] = useState<Http.SignInAccount>();
   const method = (account: Http.SignInAccount): string => {
@@ -68,10 +67,14 @@ function Accounts(): ReactElement {
     if (!account.has_password) return t("signInNever");
     return t(hasFactor(account) ? "signInBoth" : "password");
   };
+  const state = (account: Http.SignInAccount): ReactElement => {
+    const [text, tone] = stateOf(account, Date.now());
+    return <Mark tone={tone}>{t(text)}</Mark>;
+  };
   const search = (
     <Input
-      aria-label={t("signInFind")}
-      placeholder={t("signInFind")}
+      aria-label={t("findPerson")}
+      placeholder={t("findPerson")}
       style={{ width: 180 }}
       onChange={({ target }) => setWanted(target.value.trim().toLowerCase())}
     />
@@ -81,52 +84,48 @@ function Accounts(): ReactElement {
       <Wrong error={error} />
       {listed && (
         <Modal open title={listed.name} footer={null} onCancel={() => setListed(undefined)}>
-          <Sessions account={`${ACCOUNTS}/${listed.id}`} />
+          <Sessions id={listed.id} />
         </Modal>
       )}
-      <div className="wide">
-        <Table<Http.SignInAccount>
-          size="small"
-          rowKey="id"
-          style={{ minWidth: 760 }}
-          pagination={{ pageSize: 25, hideOnSinglePage: true, showSizeChanger: false }}
-          dataSource={answer.filter(({ login, name }) => `${login} ${name}`.toLowerCase().includes(wanted))}
-          columns={[
-            { title: t("name"), render: (_, { id, name }) => <a href={`#/admin/agent/${id}/edit`}>{name}</a> },
-            { title: t("user"), dataIndex: "login" },
-            { title: t("state"), render: (_, { state }) => t(STATES[state]) },
-            { title: t("signInMethod"), render: (_, account) => method(account) },
-            {
-              title: t("signInAction"),
-              render: (_, account) => (
-                <div className="row">
-                  <Button size="small" onClick={() => setListed(account)}>
-                    {t("sessionsTitle")}
-                  </Button>
-                  <Reset account={account} />
-                  {hasFactor(account) && <Reset account={account} withFactor />}
-                </div>
-              ),
-            },
-          ]}
-        />
-      </div>
+      <WideTable<Http.SignInAccount>
+        label={t("signInPeople")}
+        rowKey="id"
+        minWidth={760}
+        pageSize={25}
+        dataSource={answer.filter(({ login, name }) => `${login} ${name}`.toLowerCase().includes(wanted))}
+        columns={[
+          { title: t("name"), render: (_, { id, name }) => <a href={`#/admin/agent/${id}/edit`}>{name}</a> },
+          { title: t("user"), dataIndex: "login", onCell: () => ({ translate: "no" }) },
+          { title: t("state"), render: (_, account) => state(account) },
+          { title: t("signInMethod"), render: (_, account) => method(account) },
+          {
+            title: t("action"),
+            render: (_, account) => (
+              <div className="row">
+                <Button size="small" onClick={() => setListed(account)}>
+                  {t("sessionsTitle")}
+                </Button>
+                <Reset account={account} />
+                {hasFactor(account) && <Reset account={account} withFactor />}
+              </div>
+            ),
+          },
+        ]}
+      />
     </Sheet>
   );
 }
 
 function Reset({ account, withFactor }: { account: Http.SignInAccount; withFactor?: boolean }): ReactElement {
   const { t } = useText();
-  const { api } = useDesk();
+  const { run } = useWrite();
   const { message } = App.useApp();
   const { id, name } = account;
-  async function reset(): Promise<void> {
-    await api.ask(`${ACCOUNTS}/${id}/${withFactor ? "reset" : "end-sessions"}`, { method: "POST" }).then(
-      () => void message.success(t("signInEnded", { name })),
-      (error: unknown) => void message.error(wrong(error)),
-    );
-    await refresh(ACCOUNTS);
-  }
+  const reset = (): Promise<boolean> =>
+    run(async (call) => {
+      await call(`POST /sign-in/accounts/{id}/${withFactor ? "reset" : "end-sessions"}`, { path: { id } });
+      void message.success(t("signInEnded", { name }));
+    });
   return (
     <Popconfirm title={t(withFactor ? "factorResetConfirm" : "signInConfirm", { name })} onConfirm={reset}>
       <Button size="small">{t(withFactor ? "factorReset" : "signInEnd")}</Button>

@@ -11,19 +11,24 @@ import { HOME } from "../home";
 
 const RETRY_MS = 3_000;
 
-export function Providers({ api }: { api: Api }): ReactElement {
-  const { t, language } = useText();
+/** Ask once for a page: the node tells a refusal only once. */
+export function useSignInOptions(api: Api): Http.SignInOptions | undefined {
   const [options, setOptions] = useState<Http.SignInOptions>();
   const [failures, setFailures] = useState(0);
   useEffect(() => {
     const load = (): Promise<void> =>
-      Promise.all([api.ask<Http.SignInOptions>("/api/v1/sign-in/options"), errorTextsLoaded]).then(
+      Promise.all([api.call("GET /sign-in/options", {}), errorTextsLoaded]).then(
         ([answer]) => setOptions(answer),
         () => setFailures(failures + 1),
       );
     const timer = setTimeout(load, failures && RETRY_MS);
     return () => clearTimeout(timer);
   }, [api, failures]);
+  return options;
+}
+
+export function Providers({ options }: { options: Http.SignInOptions | undefined }): ReactElement {
+  const { t, language } = useText();
   const then = encodeURIComponent(location.href.slice(HOME.length).replace(/^\/?/, "/"));
   return (
     <>

@@ -1,14 +1,14 @@
 // Where a person is signed in, and ending one of those sessions.
 
-import { App, Button, Table } from "antd";
+import { Button, Table } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
+import { useText } from "../context";
 import { Wrong } from "../orders/parts";
 import { Hint, When } from "../parts";
-import { refresh, useGet } from "../query";
+import { useRead } from "../read";
+import { useWrite } from "../write";
 
 /** Browsers also name those that they descend from, so the order matters. */
 const BROWSERS = ["Edg", "Firefox", "Chrome", "Safari"];
@@ -19,17 +19,19 @@ function shortName(client: string): string {
   return found.join(", ").replace("Edg", "Edge") || client;
 }
 
-/** `account` is the path of the person's account. */
-export function Sessions({ account }: { account: string }): ReactElement {
+/** Without an `id`, those of the reader. */
+export function Sessions({ id }: { id?: string }): ReactElement {
   const { t } = useText();
-  const { api } = useDesk();
-  const { message } = App.useApp();
-  const path = `${account}/sessions`;
-  const { answer, error } = useGet<{ items: Http.SignInSession[] }>(path);
-  async function end(id: string): Promise<void> {
-    await api.ask(`${path}/${id}`, { method: "DELETE" }).catch((error: unknown) => void message.error(wrong(error)));
-    await refresh(path);
-  }
+  const own = useRead("GET /sign-in/me/sessions", id ? undefined : {});
+  const others = useRead("GET /sign-in/accounts/{id}/sessions", id ? { path: { id } } : undefined);
+  const { answer, error } = id ? others : own;
+  const { run } = useWrite();
+  const end = (session: string): Promise<boolean> =>
+    run((call) =>
+      id
+        ? call("DELETE /sign-in/accounts/{id}/sessions/{session}", { path: { id, session } })
+        : call("DELETE /sign-in/me/sessions/{session}", { path: { session } }),
+    );
   return (
     <>
       <Wrong error={error} />
@@ -47,7 +49,7 @@ export function Sessions({ account }: { account: string }): ReactElement {
           },
           { title: t("sessionBegan"), render: (_, { began }) => <When at={began} /> },
           {
-            title: t("signInAction"),
+            title: t("action"),
             render: (_, { id, is_current }) =>
               is_current ? (
                 t("sessionCurrent")

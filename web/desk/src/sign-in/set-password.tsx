@@ -4,36 +4,28 @@ import { Alert, Button, Input } from "antd";
 import { type FormEvent, type ReactElement, useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
-import type { Api } from "../api";
+import { type Api, codeOf } from "../api";
 import { useText } from "../context";
 import { wrong } from "../desk";
 import { HOME } from "../home";
-
-const PATH = "/api/v1/sign-in/link";
+import { useWrite } from "../write";
 
 export default function SetPassword({ api, token }: { api: Api; token: string }): ReactElement {
   const { t, choices } = useText();
   const [owner, setOwner] = useState<Http.PasswordLinkOwner>();
   const [password, setPassword] = useState("");
-  const [{ error, isBusy = false, isSaved }, setState] = useState<{
-    error?: unknown;
-    isBusy?: boolean;
-    isSaved?: boolean;
-  }>({});
+  const [isSaved, setSaved] = useState(false);
+  const [refusal, setRefusal] = useState<unknown>();
+  const { run, isBusy, failure = refusal } = useWrite({ isInline: true, api });
   useEffect(() => {
-    api
-      .ask<Http.PasswordLinkOwner>(PATH, { method: "POST", json: { token } })
-      .then(setOwner, (error: unknown) => setState({ error }));
+    api.call("POST /sign-in/link", { json: { token } }).then(setOwner, setRefusal);
   }, [api, token]);
   function save(event: FormEvent): void {
     event.preventDefault();
-    setState({ isBusy: true });
-    api.ask(PATH, { method: "POST", json: { token, password } }).then(
-      () => setState({ isSaved: true }),
-      (error: unknown) => setState({ error }),
-    );
+    void run((call) => call("POST /sign-in/link", { json: { token, password } }).then(() => setSaved(true)));
   }
-  const isOpen = owner && !isSaved;
+  // If an answer was lost, the link is used up although this page has not heard of it.
+  const isOpen = owner && !isSaved && codeOf(failure) !== "not-found";
   return (
     <main className="login">
       <form className="sheet stack" onSubmit={save}>
@@ -58,7 +50,7 @@ export default function SetPassword({ api, token }: { api: Api; token: string })
             <span className="soft small">{t("passwordRule")}</span>
           </div>
         )}
-        {error !== undefined && <Alert type="error" showIcon title={wrong(error)} />}
+        {failure !== undefined && <Alert type="error" showIcon title={wrong(failure)} />}
         {isSaved && <Alert type="success" showIcon title={t("linkSaved")} />}
         {isOpen ? (
           <Button type="primary" htmlType="submit" block loading={isBusy}>

@@ -5,6 +5,7 @@ import { lazy, memo, useCallback, useDeferredValue, useMemo, useState, type CSSP
 import type { Agent, Do } from "tandem-client";
 
 import { linkTo, useFilters } from "../address";
+import { ForwardedTo } from "../bar/forwarded";
 import { useCommand, useDesk, useText } from "../context";
 import { linkToCaller } from "../customers/links";
 import { useShown } from "../desk";
@@ -111,7 +112,7 @@ const Person = memo(function Person({ agent, call, held, lacksPhone, reasons, ac
     ...links,
     ...(links.length > 0 ? [{ type: "divider" as const, key: "links" }] : []),
     ...(["listen", "whisper", "barge"] as const).map((mode) => ({ key: mode, label: t(mode), disabled: !talks, onClick: () => void join({ do: "supervise", agent: agent.id, mode }) })),
-    { key: "transcript", label: t("transcriptLive"), disabled: !talks || !call?.recording, onClick: () => call && read({ call, who: agent.name }) },
+    { key: "transcript", label: t("transcriptLive"), disabled: !talks || !call || call.recording === "off", onClick: () => call && read({ call, who: agent.name }) },
     { key: "take", label: t("takeOver"), disabled: !talks, onClick: () => void join({ do: "take-over", agent: agent.id }) },
     { key: "end", label: t("endCall"), danger: true, disabled: !call, onClick: () => call && end(call) },
     { type: "divider" as const, key: "line" },
@@ -119,6 +120,7 @@ const Person = memo(function Person({ agent, call, held, lacksPhone, reasons, ac
     breaks.length > 0
       ? { key: "not-ready", label: t("setNotReady"), disabled: !isHere, children: breaks }
       : { key: "not-ready", label: t("setNotReady"), disabled: !isHere, onClick: () => act({ do: "not-ready", agent: agent.id, reason: "break" }) },
+    ...(agent.forwards_to ? [{ key: "forward", label: t("forwardingEnd"), onClick: () => act({ do: "forward", agent: agent.id }) }] : []),
     { key: "out", label: t("forceOut"), danger: true, disabled: !isHere, onClick: () => signOut(agent) },
   ];
   return (
@@ -130,6 +132,7 @@ const Person = memo(function Person({ agent, call, held, lacksPhone, reasons, ac
         {reason && <span className="visually-hidden">{state}</span>}
         <small>{reason ?? state}{call && talks && <> · <Who caller={customerOf(call)} /></>}</small>
         {lacksPhone && <small className="held">{t("floorNoPhone")}</small>}
+        {agent.forwards_to && <small className="held"><ForwardedTo to={agent.forwards_to} /></small>}
         {written && <small className="held">{written}</small>}
       </button>
     </Dropdown>

@@ -6,7 +6,6 @@ import type { Http } from "tandem-client";
 
 import type { Floor } from "../floor";
 import { LATE_MS, MEDIA, type Medium } from "../inbox/media";
-import type { QueueReport } from "../records";
 import { counted, sum } from "../reports/figures";
 
 /** The part of the call centre that a figure is about. */
@@ -19,7 +18,7 @@ export interface Sources {
   floor: Floor;
   totals: Http.FeatureTotals[] | undefined;
   conversations: Http.LiveConversations | undefined;
-  today: QueueReport[] | undefined;
+  today: Http.QueueReport[] | undefined;
   backlogs: Backlog[];
 }
 

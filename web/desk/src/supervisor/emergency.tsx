@@ -28,7 +28,7 @@ export default function EmergencyAlerts(): null {
           {explanation}
         </>
       );
-      notification.error({ key: detail, title, description, duration: 0, placement: "bottomLeft" });
+      notification.error({ key: detail, title, description, duration: 0 });
       if (desk.isHolder && document.hidden && window.Notification?.permission === "granted")
         new Notification(title, { tag: detail, body: who, requireInteraction: true });
     }

@@ -1,20 +1,18 @@
 // Everything that the live floor and the wall display read, and the filters in their address.
 
-import type { Change, Http } from "tandem-client";
-
 import { useFilters } from "../address";
 import { useFloor, useNow } from "../context";
-import { CONVERSATIONS, isMoreThanTyping, useInboxSetup } from "../inbox/asking";
+import { useInboxSetup } from "../inbox/asking";
 import { MEDIA, type Medium, mediumOf } from "../inbox/media";
-import { useGet } from "../query";
-import type { Page, QueueReport } from "../records";
+import { useRead } from "../read";
 import { periodOf } from "../reports/figures";
 import type { Key } from "../text";
+import { zone } from "../workforce/week";
 import { backlogsOf, type Scope, type Sources } from "./backlog";
 
 /** Time alone makes an order overdue and a conversation late, and no change announces that. */
-export const EVERY_MS = 15_000;
-/** Both routes count rows, so a busy call centre does not ask for them after every message. */
+const EVERY_MS = 15_000;
+/** These routes count rows, so a busy call centre does not ask for them after every message. */
 const TOTALS_THROTTLE_MS = 1_500;
 const SERVICE_THROTTLE_MS = 3_000;
 
@@ -29,29 +27,16 @@ export interface Live extends Sources {
   failures: { source: Key; error: string }[];
 }
 
-function changesTotals(change: Change): boolean {
-  return isMoreThanTyping(change) || change.subject === "orders";
-}
-
 export function useLive(): Live {
   const floor = useFloor();
   const now = useNow();
   const [filters] = useFilters();
   const setup = useInboxSetup();
   const { from, to } = periodOf("today", now);
-  const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
-  const hours = `/api/v1/reports/queues?from=${from}&to=${to}&grain=hour&zone=${zone}`;
-  const today = useGet<Page<QueueReport>>(hours, { everyMs: EVERY_MS });
-  const totals = useGet<Http.FeatureTotals[]>("/api/v1/totals", {
-    after: changesTotals,
-    throttleMs: TOTALS_THROTTLE_MS,
-    everyMs: EVERY_MS,
-  });
-  const conversations = useGet<Http.LiveConversations>(`${CONVERSATIONS}/live?from=${from}`, {
-    after: isMoreThanTyping,
-    throttleMs: SERVICE_THROTTLE_MS,
-    everyMs: EVERY_MS,
-  });
+  const service = { throttleMs: SERVICE_THROTTLE_MS, everyMs: EVERY_MS };
+  const today = useRead("GET /reports/queues", { query: { from, to, grain: "hour", zone: zone() } }, service);
+  const totals = useRead("GET /totals", {}, { throttleMs: TOTALS_THROTTLE_MS, everyMs: EVERY_MS });
+  const conversations = useRead("GET /conversations/live", { query: { from } }, service);
 
   // An old answer would look like the present.
   const current = totals.error ? undefined : totals.answer;

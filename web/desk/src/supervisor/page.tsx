@@ -9,14 +9,14 @@ import { useModule } from "../branding";
 import { RunningCampaigns } from "../campaigns/floor/running";
 import { useText } from "../context";
 import { Head, Sheet } from "../parts";
-import type { QueueReport } from "../records";
+import type { Http } from "tandem-client";
 import { useReport } from "../reports/builder/api";
 import { Chart, type Series } from "../reports/chart";
 import { begins, periodOf, sum } from "../reports/figures";
 import { Agents } from "./agents";
 import { Figures } from "./figures";
 import "./floor.css";
-import { EVERY_MS, MEDIUM_NAMES, useLive } from "./live";
+import { MEDIUM_NAMES, useLive } from "./live";
 import { Queues } from "./queues";
 import { Troubles } from "./troubles";
 import { ordered } from "./view";
@@ -64,16 +64,16 @@ function Live() {
 }
 
 /** The inbound calls of the day, hour by hour. Those that have ended count once, however many queues they entered. */
-function Day({ today, queue }: { today: QueueReport[]; queue: string | undefined }) {
+function Day({ today, queue }: { today: Http.QueueReport[]; queue: string | undefined }) {
   const { t } = useText();
   const filters = { channel: ["call:inbound"], queue: queue ? [queue] : [] };
-  const { answer, error } = useReport({ measures: ["contacts", "handled", "lost"], filters, grain: "hour" }, periodOf("today"), EVERY_MS);
+  const { answer, error } = useReport({ measures: ["contacts", "handled", "lost"], filters, grain: "hour" }, periodOf("today"));
   const [places, series] = useMemo(() => {
     const hours = begins(periodOf("today"), "hour").filter((begin) => begin <= Date.now());
     const sums = hours.map((begin) => sum(today.filter((report) => report.begins === begin && (!queue || report.queue === queue))));
-    const calls = (hour: number, measure: number) => answer?.result.rows.find(({ from }) => from === hours[hour])?.values[measure] ?? 0;
+    const calls = (hour: number, measure: number) => answer?.rows.find(({ from }) => from === hours[hour])?.values[measure] ?? 0;
     // Queues also count a caller who gives up after a transfer, but among all calls that one was answered.
-    const gaveUp = sums.map(({ abandoned }, hour) => (queue || answer?.result.is_team_only ? abandoned : Math.min(abandoned, calls(hour, 2))));
+    const gaveUp = sums.map(({ abandoned }, hour) => (queue || answer?.is_team_only ? abandoned : Math.min(abandoned, calls(hour, 2))));
     const series: Series[] = [
       { name: t("answered"), tone: "free", stacks: true, values: sums.map((_, hour) => calls(hour, 1)) },
       { name: t("abandoned"), tone: "talks", stacks: true, values: gaveUp },

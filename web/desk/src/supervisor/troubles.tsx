@@ -4,6 +4,7 @@ import { Button, Dropdown } from "antd";
 
 import { AlarmText, toneOfAlarm } from "../cluster/alarm";
 import { useCommand, useDesk, useText } from "../context";
+import { useNames } from "../names";
 import { Hint, reasonOf } from "../parts";
 import { colour } from "../frame/theme";
 import { roleIn } from "../rights";
@@ -22,6 +23,7 @@ export function Troubles({ live, isWall = false }: { live: Live; isWall?: boolea
   const { floor, scope, now, failures } = live;
   const { t } = useText();
   const { person } = useDesk();
+  const name = useNames();
   const does = useCommand();
   const found = troubles(floor, live.backlogs.filter(({ queue, medium }) => isIn(scope, queue, medium)), now);
   const alarms = Object.values(floor.alarms).sort((a, b) => Number(b.name === "emergency-call") - Number(a.name === "emergency-call") || Number(b.severity === "page") - Number(a.severity === "page"));
@@ -53,7 +55,7 @@ export function Troubles({ live, isWall = false }: { live: Live; isWall?: boolea
       {found.slice(0, ROWS_MAX).map(({ queue, medium, count, since, need, could }) => (
         <div key={`${queue} ${medium}`} className="trouble" style={{ color: colour(need === "long" ? "held" : "talks") }}>
           <div>
-            <b>{floor.queues[queue]?.name ?? queue} · {t(MEDIUM_NAMES[medium])}</b>{t("colon")}{t(NEEDS[need], { count })} <span className="number" aria-live="off">{clock(now - since)}</span>
+            <b>{name("queue", queue)} · {t(MEDIUM_NAMES[medium])}</b>{t("colon")}{t(NEEDS[need], { count })} <span className="number" aria-live="off">{clock(now - since)}</span>
           </div>
           {!isWall && could.length > 0 && (
             <Dropdown

@@ -8,10 +8,11 @@ import { linkToCaller } from "../customers/links";
 import { useEndCall } from "../end-call";
 import { customerOf } from "../floor";
 import { colour } from "../frame/theme";
-import { useList } from "../inbox/asking";
 import { LATE_MS, MEDIA, mediumOf } from "../inbox/media";
 import { WaitingConversation } from "../inbox/waiting";
+import { useNames } from "../names";
 import { Hint, Mark, Sheet, Who } from "../parts";
+import { useRead } from "../read";
 import { clock } from "../text";
 import { countText, isIn, waitingIn } from "./backlog";
 import type { Live } from "./live";
@@ -26,12 +27,13 @@ const FETCHED_MAX = 300;
 export function Waiting({ live }: { live: Live }) {
   const { floor, scope, now } = live;
   const { t } = useText();
+  const name = useNames();
   const does = useCommand();
   const end = useEndCall();
   const all = waiting(floor).filter(({ queue }) => isIn(scope, queue, "call"));
   const first = firsts(all);
   const queues = ordered(Object.values(floor.queues)).map((queue) => ({ key: queue.id, label: queue.name }));
-  const { answer, error } = useList("waiting", { limit: String(FETCHED_MAX), ...(scope.queue ? { queue: scope.queue } : {}) });
+  const { answer, error } = useRead("GET /conversations", { query: { list: "waiting", limit: FETCHED_MAX, queue: scope.queue ?? null } });
   const written = MEDIA.flatMap((medium) => answer?.items.filter(({ kind, queue }) => mediumOf(kind) === medium && isIn(scope, queue, medium)) ?? []);
   const total = waitingIn(live, scope, now);
   const shown = Math.min(all.length, SHOWN_MAX) + Math.min(written.length, SHOWN_MAX);
@@ -49,9 +51,9 @@ export function Waiting({ live }: { live: Live }) {
                 <time style={{ color: colour(now - call.arrived > LATE_MS.call ? "talks" : "ink") }}>{clock(now - call.arrived)}</time>
                 <b><ChannelIcon kind="call" />{hasNumber(call) ? <a href={linkToCaller(customerOf(call).number)}><Who caller={call.caller} /></a> : <Who caller={call.caller} />}</b>
                 <div className="row soft">
-                  {floor.queues[call.queue ?? ""]?.name ?? call.queueName ?? call.queue} · {t("floorCall")}
+                  {name("queue", call.queue)} · {t("floorCall")}
                   {first.has(call.id) && <Mark tone="free">{t("isFirst")}</Mark>}
-                  {call.phase === "offered" && <Mark tone="rings">{t("ringsAt", { who: call.offeredTo.map((id) => floor.agents[id]?.name ?? id).join(", ") })}</Mark>}
+                  {call.phase === "offered" && <Mark tone="rings">{t("ringsAt", { who: call.offeredTo.map((id) => name("person", id)).join(", ") })}</Mark>}
                   {call.callBack && <Mark tone="rings">{t("callBack")}</Mark>}
                 </div>
                 <div className="row">

@@ -7,6 +7,7 @@ import { useLocation } from "react-router";
 import { useDesk, useText } from "../context";
 import { useShown } from "../desk";
 import { colour } from "../frame/theme";
+import { useNames } from "../names";
 import { Mark, reasonOf, STATES } from "../parts";
 import { clock, keyOf } from "../text";
 import { countText, isIn, waitingIn } from "./backlog";
@@ -30,6 +31,7 @@ function tiles(count: number, columnsMin: number): CSSProperties {
 export function Wall() {
   const live = useLive();
   const { floor, scope, now } = live;
+  const name = useNames();
   const { lights } = useDesk();
   const { t, language } = useText();
   const { connection } = useShown(lights);
@@ -40,7 +42,7 @@ export function Wall() {
   const people = Object.values(floor.agents).filter((agent) => serves(agent, scope.queue) && agent.state !== "logged-out");
   people.sort(byName);
   const held = heldByAgent(live.conversations?.held);
-  const only = [scope.queue && (floor.queues[scope.queue]?.name ?? scope.queue), scope.medium && t(MEDIUM_NAMES[scope.medium])].filter(Boolean).join(" · ");
+  const only = [name("queue", scope.queue), scope.medium && t(MEDIUM_NAMES[scope.medium])].filter(Boolean).join(" · ");
 
   useEffect(() => {
     const leaves = (event: KeyboardEvent) => event.key === "Escape" && (location.hash = back);

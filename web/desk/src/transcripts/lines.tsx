@@ -5,9 +5,8 @@ import "./transcripts.css";
 import { type ReactNode, useLayoutEffect, useRef } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { nameIn } from "../house";
-import { useShown } from "../shown";
+import { useText } from "../context";
+import { useNames } from "../names";
 import { clock } from "../text";
 
 /** Playing begins this much before a line, so that its first sound is heard. */
@@ -30,7 +29,7 @@ function withoutRepeatedGaps(lines: Http.TranscriptLine[]): Http.TranscriptLine[
 
 export function Lines({ transcript: { lines, began }, play, playingMs }: Props): ReactNode {
   const { t } = useText();
-  const house = useShown(useDesk().directory.house);
+  const nameOf = useNames();
   const list = useRef<HTMLDivElement>(null);
   const follows = useRef(!play);
   useLayoutEffect(() => {
@@ -44,7 +43,7 @@ export function Lines({ transcript: { lines, began }, play, playingMs }: Props):
 
   function row({ from, to, speaker, agent, text, gap }: Http.TranscriptLine): ReactNode {
     const [at, key] = [from - began, `${from} ${speaker} ${gap}`];
-    const who = agent ? nameIn(house, agent) : t(speaker === "customer" ? "customer" : "transcriptOther");
+    const who = agent ? nameOf("person", agent) : t(speaker === "customer" ? "customer" : "transcriptOther");
     const parts = (
       <>
         <span className="number soft small">{clock(at)}</span> <b>{gap && speaker === "other" ? "" : who}</b>{" "}

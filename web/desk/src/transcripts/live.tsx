@@ -17,8 +17,8 @@ export default function CallTranscript({ call }: { call: Call }): ReactNode {
   const hasKnowledge = useModule("knowledge");
   const { t } = useText();
   const { me, last } = useFloor();
-  const mayRead = call.recording && [call.agent, call.supervisedBy?.agent].includes(me);
-  const { answer, error } = useTranscript(mayRead ? call.id : undefined, true);
+  const mayRead = call.recording !== "off" && (call.agent === me || call.own?.part === "supervisor");
+  const { answer, error } = useTranscript(mayRead ? call.id : undefined);
   const lines = answer?.lines.filter(({ speaker, text }) => speaker === "customer" && text) ?? [];
   const said = [...utterancesOf(call.variables), ...lines.map(({ text }) => text)];
   if (answer?.state !== "live" && !answer?.lines.length && said.length === 0) return null;
@@ -27,8 +27,10 @@ export default function CallTranscript({ call }: { call: Call }): ReactNode {
     <Sheet title={t(isLive && mayRead ? "transcriptLive" : "transcript")} data-testid="live-transcript">
       <div className="transcript">
         {answer && <Lines transcript={answer} />}
-        {!answer?.lines.length && <Hint>{t(call.recording ? "transcriptNothingYet" : "transcriptNotRecorded")}</Hint>}
-        {isLive && call.recordingPaused && <Mark tone="held">{t("transcriptPaused")}</Mark>}
+        {!answer?.lines.length && (
+          <Hint>{t(call.recording !== "off" ? "transcriptNothingYet" : "transcriptNotRecorded")}</Hint>
+        )}
+        {isLive && call.recording === "paused" && <Mark tone="held">{t("transcriptPaused")}</Mark>}
         {error && <div className="notice">{error}</div>}
         {hasKnowledge && <SuggestedArticles call={call} said={said} />}
         {answer && answer.lines.length > 0 && <Status transcript={answer} />}
@@ -40,8 +42,8 @@ export default function CallTranscript({ call }: { call: Call }): ReactNode {
 /** It stays open when the call ends. */
 export function TranscriptDrawer({ call, who, close }: { call: Call; who: string; close: () => void }): ReactNode {
   const { t } = useText();
-  const { answer, error } = useTranscript(call.id, true);
-  const isPaused = useFloor().calls[call.id]?.recordingPaused;
+  const { answer, error } = useTranscript(call.id);
+  const isPaused = useFloor().calls[call.id]?.recording === "paused";
   return (
     <Drawer open size={560} title={t("transcriptOf", { who })} onClose={close}>
       <div className="transcript transcript-tall" data-testid="live-transcript">

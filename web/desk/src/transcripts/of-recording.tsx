@@ -1,12 +1,12 @@
 // The transcript under a recording's player. A click on a line plays from there.
 
-import { App, Button } from "antd";
+import { Button } from "antd";
 import type { ReactNode } from "react";
 
 import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
 import { roleIn } from "../rights";
-import { pathOf, useTranscript } from "./api";
+import { useWrite } from "../write";
+import { useTranscript } from "./api";
 import { Lines, Status } from "./lines";
 
 interface Props {
@@ -16,17 +16,14 @@ interface Props {
 }
 
 export default function RecordingTranscript({ id, play, playingMs }: Props): ReactNode {
-  const { api, person } = useDesk();
+  const { person } = useDesk();
   const { t } = useText();
-  const { message } = App.useApp();
-  const { answer, error, again } = useTranscript(id);
+  const { run } = useWrite();
+  const { answer, error } = useTranscript(id);
   if (!answer) return error && <div className="transcript soft small">{error}</div>;
   if (answer.state === "none") return null;
 
-  function retry(): void {
-    api.ask(pathOf(id, "transcript"), { method: "POST" }).then(again, (why: unknown) => void message.error(wrong(why)));
-  }
-
+  const retry = (): Promise<boolean> => run((call) => call("POST /recordings/{id}/transcript", { path: { id } }));
   const mayRetry =
     ["failed", "partial"].includes(answer.state) && ["supervisor", "administrator"].includes(roleIn(person, "calls"));
   return (

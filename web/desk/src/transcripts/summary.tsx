@@ -3,15 +3,15 @@
 import "./transcripts.css";
 
 import { Button, Input } from "antd";
-import { type ReactNode, useState } from "react";
+import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useFloor, useText } from "../context";
-import { wrong } from "../desk";
-import { useKept } from "../kept";
+import { useFloor, useText } from "../context";
+import { useForm } from "../form";
 import { isTooLong } from "../notes";
-import { useGet } from "../query";
-import { isAbout, pathOf, useTranscript } from "./api";
+import { useRead } from "../read";
+import { useWrite } from "../write";
+import { useTranscript } from "./api";
 import { appended, confirmedSummary } from "./confirmed";
 import { Sources } from "./sources";
 
@@ -26,44 +26,40 @@ interface Props {
 
 export default function Summary(props: Props): ReactNode {
   const { me, last } = useFloor();
-  const [decided, decide] = useKept(`summary.${props.call}.decided`);
-  const isDue = !decided && last?.call.id === props.call && last.call.recording && last.call.agent === me;
-  const { answer } = useTranscript(isDue ? props.call : undefined, true);
+  const { value: decided, set: decide } = useForm({ name: `summary.${props.call}.decided`, saved: "" });
+  const isDue = !decided && last?.call.id === props.call && last.call.recording !== "off" && last.call.agent === me;
+  const { answer } = useTranscript(isDue ? props.call : undefined);
   if (!answer?.lines.some(({ text }) => text)) return null;
   return <Proposal {...props} transcript={answer} close={() => decide("yes")} />;
 }
 
 function Proposal(props: Props & { transcript: Http.Transcript; close: () => void }): ReactNode {
   const { call, note, setNote, transcript, close } = props;
-  const { api } = useDesk();
   const { t, language } = useText();
-  const path = `${pathOf(call, "summary")}?language=${language}`;
-  const quoted = useGet<Http.CallSummary>(path, { after: (change) => isAbout(change, transcript) });
+  const path = { id: call };
+  const quoted = useRead("GET /recordings/{id}/summary", { path, query: { language } });
   // Once the agent begins to edit, a better transcript no longer changes the text.
-  const [own, setOwn] = useState<Http.CallSummary>();
-  const [error, setError] = useState<string>();
-  const [isWriting, setWriting] = useState(false);
+  const { value: own, set: setOwn } = useForm<Http.CallSummary | undefined>({
+    name: `summary.${call}.text`,
+    saved: undefined,
+  });
+  const { run, isBusy: isWriting, error } = useWrite({ isInline: true });
   const summary = own ?? quoted.answer;
   if (!summary) return quoted.error && <div className="notice">{quoted.error}</div>;
 
-  function rewrite(): void {
-    setWriting(true);
-    setError(undefined);
-    api
-      .ask<Http.CallSummary>(`${path}&prose=true`, { within: PROSE_WITHIN_MS })
-      .then(setOwn, (why: unknown) => setError(wrong(why)))
-      .finally(() => setWriting(false));
+  const input = { path, query: { language, prose: true } };
+  const rewrite = (): Promise<boolean> =>
+    run((ask) => ask("GET /recordings/{id}/summary", input, { timeoutMs: PROSE_WITHIN_MS }).then(setOwn));
+  function finish(): void {
+    setOwn(undefined);
+    close();
   }
-
-  function confirm(text: string): void {
+  async function confirm(text: string): Promise<void> {
     const whole = appended(note, text);
-    if (isTooLong(whole)) {
-      setError(t("summaryNoRoom"));
-      return;
-    }
+    if (isTooLong(whole)) throw new Error(t("summaryNoRoom"));
     setNote(whole);
     confirmedSummary.set({ call, text });
-    close();
+    finish();
   }
 
   return (
@@ -87,7 +83,7 @@ function Proposal(props: Props & { transcript: Http.Transcript; close: () => voi
         </div>
       )}
       <div className="row">
-        <Button type="primary" disabled={isWriting} onClick={() => confirm(summary.text)}>
+        <Button type="primary" disabled={isWriting} onClick={() => run(() => confirm(summary.text))}>
           {t("summaryUse")}
         </Button>
         {summary.can_write_prose && (
@@ -95,7 +91,7 @@ function Proposal(props: Props & { transcript: Http.Transcript; close: () => voi
             {t("summaryProse")}
           </Button>
         )}
-        <Button onClick={close}>{t("summaryDiscard")}</Button>
+        <Button onClick={finish}>{t("summaryDiscard")}</Button>
       </div>
     </div>
   );

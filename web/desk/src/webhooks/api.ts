@@ -1,11 +1,10 @@
-// The paths of webhooks, and the catalogue of events as options of a list.
+// The catalogue of events as options of a list.
 
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
-import { useGet } from "../query";
-
-export const WEBHOOKS = "/api/v1/webhooks";
+import { useNames } from "../names";
+import { useRead } from "../read";
 
 /** Deliveries publish no changes, because there can be hundreds a second. */
 export const POLL_MS = 2_000;
@@ -14,12 +13,13 @@ export type Endpoint = Http.WebhookEndpoint;
 
 /** Every type, after the patterns that match it. */
 export function useEventOptions(): { value: string; title: string }[] {
-  const { t, language } = useText();
+  const { t } = useText();
+  const name = useNames();
   const options = new Map([["*", t("whAllEvents")]]);
-  const { answer } = useGet<Http.WebhookEventTypes>("/api/v1/webhook-events");
+  const { answer } = useRead("GET /webhook-events", {});
   for (const type of answer?.items ?? []) {
     options.set(type.name.replace(/\..*/, ".*"), "");
-    options.set(type.name, language === "zh" ? type.description_zh : type.description);
+    options.set(type.name, name.of({ name: type.description, name_zh: type.description_zh }));
   }
   return [...options].map(([value, title]) => ({ value, title }));
 }

@@ -1,38 +1,43 @@
 // An endpoint's delivery log, with filters and replay.
 
-import { Button, Flex, Input, Select, Table } from "antd";
+import { Button, Flex, Input, Select } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useText } from "../context";
-import { useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { Hint, Mark, Sheet, When } from "../parts";
-import { useGet } from "../query";
-import { useSendTo } from "../send";
-import { type Endpoint, POLL_MS, useEventOptions, WEBHOOKS } from "./api";
+import { useRead } from "../read";
+import { WideTable } from "../wide-table";
+import { useWrite } from "../write";
+import { type Endpoint, POLL_MS, useEventOptions } from "./api";
 
 const STATES = {
   waiting: { text: "whWaiting", tone: "writes" },
-  delivered: { text: "whDelivered", tone: "free" },
-  failed: { text: "whFailed", tone: "talks" },
+  delivered: { text: "delivered", tone: "free" },
+  failed: { text: "o_failed", tone: "talks" },
 } as const;
 
 export function Deliveries({ endpoint }: { endpoint: Endpoint }): ReactElement {
   const { t } = useText();
   const [{ state, type, item, after }, setFilters] = useFilters();
-  const query = Object.entries({ state, type, item, after }).flatMap(([name, value]) => (value ? [[name, value]] : []));
-  const path = `${endpoint.id}/deliveries`;
-  const { answer, error } = useGet<Http.WebhookLog>(`${WEBHOOKS}/${path}?${new URLSearchParams(query)}`, {
-    everyMs: POLL_MS,
-    keepsPrevious: true,
-  });
-  const send = useSendTo(WEBHOOKS);
-  const work = useWork();
-  const replay = (delivery: Http.WebhookDelivery): ReactElement => (
-    <Button size="small" onClick={() => work.does(() => send("POST", `${path}/${delivery.number}/replay`))}>
-      {t(delivery.state === "waiting" ? "whRetry" : "whReplay")}
+  const { id } = endpoint;
+  const query = {
+    state: (state as Http.WebhookState) || null,
+    type: type || null,
+    item: item || null,
+    after: Number(after) || null,
+  };
+  const options = { everyMs: POLL_MS, keepsPrevious: true };
+  const { answer, error } = useRead("GET /webhooks/{id}/deliveries", { path: { id }, query }, options);
+  const { run } = useWrite();
+  const replay = ({ number, state }: Http.WebhookDelivery): ReactElement => (
+    <Button
+      size="small"
+      onClick={() => run((call) => call("POST /webhooks/{id}/deliveries/{number}/replay", { path: { id, number } }))}
+    >
+      {t(state === "waiting" ? "whRetry" : "whReplay")}
     </Button>
   );
   return (
@@ -42,34 +47,30 @@ export function Deliveries({ endpoint }: { endpoint: Endpoint }): ReactElement {
         {after && <Button onClick={() => setFilters({ after: undefined })}>{t("jobsNewest")}</Button>}
         {answer?.next && <Button onClick={() => setFilters({ after: String(answer.next) })}>{t("jobsOlder")}</Button>}
       </Flex>
-      <Wrong error={error ?? work.error} />
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a table that scrolls must be reachable by keyboard. */}
-      <section className="wide" tabIndex={0} aria-label={t("whDeliveries")}>
-        <Table<Http.WebhookDelivery>
-          size="small"
-          rowKey="number"
-          pagination={false}
-          style={{ minWidth: 760 }}
-          loading={!answer && !error}
-          dataSource={answer?.items ?? []}
-          locale={{ emptyText: <Hint>{t("whNoDeliveries")}</Hint> }}
-          expandable={{
-            columnTitle: t("whPayload"),
-            columnWidth: 80,
-            expandedRowRender: ({ payload }) => (
-              <pre style={{ margin: 0, whiteSpace: "pre-wrap" }}>{JSON.stringify(payload, null, 2)}</pre>
-            ),
-          }}
-          columns={[
-            { title: t("whTime"), render: (_, row) => <When at={row.at} /> },
-            { title: t("whEvent"), render: (_, row) => <code>{row.type}</code> },
-            { title: t("whItem"), render: (_, row) => <code>{row.item}</code> },
-            { title: t("whState"), render: (_, row) => <State delivery={row} isPaused={endpoint.paused} /> },
-            { title: t("whAttempts"), dataIndex: "attempts" },
-            { title: t("whActions"), render: (_, row) => replay(row) },
-          ]}
-        />
-      </section>
+      <Wrong error={error} />
+      <WideTable<Http.WebhookDelivery>
+        label={t("whDeliveries")}
+        rowKey="number"
+        minWidth={760}
+        loading={!answer && !error}
+        dataSource={answer?.items ?? []}
+        locale={{ emptyText: <Hint>{t("whNoDeliveries")}</Hint> }}
+        expandable={{
+          columnTitle: t("whPayload"),
+          columnWidth: 80,
+          expandedRowRender: ({ payload }) => (
+            <pre style={{ margin: 0, whiteSpace: "pre-wrap" }}>{JSON.stringify(payload, null, 2)}</pre>
+          ),
+        }}
+        columns={[
+          { title: t("time"), render: (_, row) => <When at={row.at} /> },
+          { title: t("whEvent"), render: (_, row) => <code>{row.type}</code> },
+          { title: t("whItem"), render: (_, row) => <code>{row.item}</code> },
+          { title: t("status"), render: (_, row) => <State delivery={row} isPaused={endpoint.paused} /> },
+          { title: t("whAttempts"), dataIndex: "attempts" },
+          { title: t("actions"), render: (_, row) => replay(row) },
+        ]}
+      />
     </Sheet>
   );
 }
@@ -85,8 +86,8 @@ function Filters(): ReactElement {
     <>
       <Select
         allowClear
-        aria-label={t("whState")}
-        placeholder={t("whState")}
+        aria-label={t("status")}
+        placeholder={t("status")}
         style={{ width: 140 }}
         options={states}
         value={state ?? null}

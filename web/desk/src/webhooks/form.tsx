@@ -1,15 +1,13 @@
 // The dialog that adds or edits an endpoint.
 
-import { Button, Flex, Form, Input, Modal, Select } from "antd";
+import { Button, Flex, Form, Input, type InputProps, Modal, Select } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
-import { useWork } from "../orders/asking";
-import { Wrong } from "../orders/parts";
+import { FormNotice, useForm } from "../form";
 import { Hint } from "../parts";
-import { useSendTo } from "../send";
-import { type Endpoint, useEventOptions, WEBHOOKS } from "./api";
+import { type Endpoint, useEventOptions } from "./api";
 
 interface Props {
   endpoint?: Endpoint;
@@ -22,48 +20,62 @@ interface Header {
   value?: string;
 }
 
-type Values = Pick<Http.WebhookSettings, "name" | "url" | "events"> & { headers: Header[] };
+/** Headers hold secrets, so they are not part of the draft. */
+interface Values {
+  headers: Header[];
+}
 
 export function EndpointForm({ endpoint, onClose }: Props): ReactElement {
   const { t } = useText();
-  const [form] = Form.useForm<Values>();
-  const send = useSendTo(WEBHOOKS);
-  const { does, error, isBusy } = useWork();
+  const [secrets] = Form.useForm<Values>();
   const options = useEventOptions();
   const stored = Object.keys(endpoint?.headers ?? {});
-  const initial = endpoint ?? { name: "", url: "", events: ["call.ended"] };
-  async function save(values: Values): Promise<void> {
-    const filled = values.headers.filter(({ name, value }) => name || value);
-    const headers = Object.fromEntries(filled.map(({ name = "", value }) => [name.trim(), value?.trim() || null]));
-    const settings = { ...values, headers, paused: endpoint?.paused };
-    onClose(await send<Http.WebhookResult>(endpoint ? "PUT" : "POST", String(endpoint?.id ?? ""), settings));
+  const { id, name = "", url = "", events = ["call.ended"], paused = false } = endpoint ?? {};
+  const form = useForm({ name: `webhook.${id ?? "new"}`, saved: { name, url, events } });
+  const save = (values: Values): Promise<boolean> =>
+    form.submit(async (settings, call) => {
+      const filled = values.headers.filter(({ name, value }) => name || value);
+      const headers = Object.fromEntries(filled.map(({ name = "", value }) => [name.trim(), value?.trim() || null]));
+      const json = { ...settings, headers, paused };
+      onClose(await (id ? call("PUT /webhooks/{id}", { path: { id }, json }) : call("POST /webhooks", { json })));
+    });
+  function cancel(): void {
+    form.discard();
+    onClose();
   }
+  const text = (key: "name" | "url"): InputProps => ({
+    id: `endpoint-${key}`,
+    value: form.value[key],
+    onChange: ({ target }) => form.change({ [key]: target.value }),
+  });
   return (
     <Modal
       open
-      title={endpoint?.name ?? t("whAdd")}
-      okText={t("whSave")}
-      confirmLoading={isBusy}
-      onOk={form.submit}
-      onCancel={() => onClose()}
+      title={name || t("whAdd")}
+      okText={t("keep")}
+      confirmLoading={form.isBusy}
+      onOk={secrets.submit}
+      onCancel={cancel}
     >
       <Form
-        form={form}
-        name="endpoint"
+        form={secrets}
         layout="vertical"
-        initialValues={{ ...initial, headers: stored.map((name) => ({ name })) }}
-        onFinish={(values) => does(() => save(values))}
+        initialValues={{ headers: stored.map((name) => ({ name })) }}
+        onFinish={save}
       >
-        <Form.Item name="name" label={t("whName")}>
-          <Input maxLength={60} />
+        <Form.Item label={t("whName")} htmlFor="endpoint-name">
+          <Input {...text("name")} maxLength={60} />
         </Form.Item>
-        <Form.Item name="url" label={t("whUrl")}>
-          <Input inputMode="url" placeholder="https://" onPressEnter={form.submit} />
+        <Form.Item label={t("whUrl")} htmlFor="endpoint-url">
+          <Input {...text("url")} inputMode="url" placeholder="https://" onPressEnter={secrets.submit} />
         </Form.Item>
-        <Form.Item name="events" label={t("whEvents")}>
+        <Form.Item label={t("whEvents")} htmlFor="endpoint-events">
           <Select
+            id="endpoint-events"
             mode="multiple"
             options={options}
+            value={form.value.events}
+            onChange={(events) => form.change({ events })}
             optionRender={({ data }) => (
               <>
                 {data.value} <Hint>{data.title}</Hint>
@@ -75,7 +87,7 @@ export function EndpointForm({ endpoint, onClose }: Props): ReactElement {
           <Headers stored={stored} />
         </Form.Item>
       </Form>
-      <Wrong error={error} />
+      <FormNotice form={form} />
     </Modal>
   );
 }

@@ -1,23 +1,23 @@
 // For administrators: the webhook endpoints, and the settings and deliveries of the chosen one.
 
-import { Button, Flex, Modal, Popconfirm, Radio, Typography } from "antd";
+import { Button, Flex, Popconfirm, Radio, Typography } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
+import { SecretDialog } from "../access/secret";
 import { useFilters } from "../address";
 import { useText } from "../context";
-import { useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { Figure, Head, Hint, Mark, Sheet, Vacant } from "../parts";
-import { useGet } from "../query";
-import { useSendTo } from "../send";
-import { type Endpoint, POLL_MS, WEBHOOKS } from "./api";
+import { useRead } from "../read";
+import { useWrite } from "../write";
+import { type Endpoint, POLL_MS } from "./api";
 import { Deliveries } from "./deliveries";
 import { EndpointForm } from "./form";
 
 export default function WebhooksPage(): ReactElement {
   const { t } = useText();
-  const { answer, error } = useGet<Http.WebhookEndpoints>(WEBHOOKS, { everyMs: POLL_MS });
+  const { answer, error } = useRead("GET /webhooks", {}, { everyMs: POLL_MS });
   const [{ endpoint }, setFilters] = useFilters();
   const [isAdding, setAdding] = useState(false);
   const [secret, setSecret] = useState<string | null>();
@@ -63,21 +63,7 @@ export default function WebhooksPage(): ReactElement {
       </Flex>
       {isAdding && <EndpointForm onClose={added} />}
       {secret && (
-        <Modal
-          open
-          title={t("whSecret")}
-          closable={false}
-          footer={
-            <Button type="primary" onClick={() => setSecret(null)}>
-              {t("whDone")}
-            </Button>
-          }
-        >
-          <p>{t("whSecretHint")}</p>
-          <Typography.Text code copyable>
-            {secret}
-          </Typography.Text>
-        </Modal>
+        <SecretDialog title="whSecret" hint="whSecretHint" done="done" secret={secret} close={() => setSecret(null)} />
       )}
     </>
   );
@@ -85,8 +71,8 @@ export default function WebhooksPage(): ReactElement {
 
 function Health({ endpoint }: { endpoint: Endpoint }): ReactElement {
   const { t } = useText();
-  if (endpoint.paused) return <Mark>{t("whPaused")}</Mark>;
-  return endpoint.failures > 0 ? <Mark tone="talks">{t("whFailing")}</Mark> : <Mark tone="free">{t("whActive")}</Mark>;
+  if (endpoint.paused) return <Mark>{t("paused")}</Mark>;
+  return endpoint.failures > 0 ? <Mark tone="talks">{t("whFailing")}</Mark> : <Mark tone="free">{t("active")}</Mark>;
 }
 
 function Details({
@@ -99,10 +85,10 @@ function Details({
   const { t } = useText();
   const { id, name, url, events, paused, waiting, delivered, failed, dropped } = endpoint;
   const [isEditing, setEditing] = useState(false);
-  const send = useSendTo(WEBHOOKS);
-  const { does, error } = useWork();
-  const act = (method: string, path: string, json?: unknown) => () =>
-    does(async () => onSecret((await send<Http.WebhookResult>(method, `${id}${path}`, json)).secret));
+  const { run, error } = useWrite({ isInline: true });
+  const act = (route: `POST /webhooks/{id}/${"test" | "replay" | "secret"}` | "DELETE /webhooks/{id}") => () =>
+    run(async (call) => onSecret((await call(route, { path: { id } })).secret));
+  const json = { name, url, events, paused: !paused };
   return (
     <Sheet title={name} extra={<Health endpoint={endpoint} />}>
       <Flex vertical gap={12} style={{ overflowWrap: "anywhere" }}>
@@ -112,22 +98,22 @@ function Details({
         </div>
         {endpoint.error && <Typography.Text type="danger">{endpoint.error}</Typography.Text>}
         <Flex wrap gap={32}>
-          <Figure title={t("whDelivered")} value={delivered} />
+          <Figure title={t("delivered")} value={delivered} />
           <Figure title={t("whWaiting")} value={waiting} />
-          <Figure title={t("whFailed")} value={failed} tone={failed ? "talks" : undefined} />
+          <Figure title={t("o_failed")} value={failed} tone={failed ? "talks" : undefined} />
           {dropped > 0 && <Figure title={t("whDropped")} value={dropped} tone="talks" />}
         </Flex>
         <Flex wrap gap={8}>
-          <Button onClick={act("POST", "/test")}>{t("whTest")}</Button>
-          {failed > 0 && <Button onClick={act("POST", "/replay")}>{t("whReplayFailed")}</Button>}
-          <Button onClick={() => setEditing(true)}>{t("whEdit")}</Button>
-          <Button onClick={act("PUT", "", { name, url, events, paused: !paused })}>
-            {t(paused ? "whResume" : "whPause")}
+          <Button onClick={act("POST /webhooks/{id}/test")}>{t("whTest")}</Button>
+          {failed > 0 && <Button onClick={act("POST /webhooks/{id}/replay")}>{t("whReplayFailed")}</Button>}
+          <Button onClick={() => setEditing(true)}>{t("edit")}</Button>
+          <Button onClick={() => run((call) => call("PUT /webhooks/{id}", { path: { id }, json }))}>
+            {t(paused ? "whResume" : "pause")}
           </Button>
-          <Popconfirm title={t("whRotateAsk")} onConfirm={act("POST", "/secret")}>
+          <Popconfirm title={t("whRotateAsk")} onConfirm={act("POST /webhooks/{id}/secret")}>
             <Button>{t("whRotate")}</Button>
           </Popconfirm>
-          <Popconfirm title={t("whDeleteAsk")} onConfirm={act("DELETE", "")}>
+          <Popconfirm title={t("whDeleteAsk")} onConfirm={act("DELETE /webhooks/{id}")}>
             <Button danger>{t("whDelete")}</Button>
           </Popconfirm>
         </Flex>

@@ -1,26 +1,25 @@
 // Who signed in when, who was late, and breaks by reason.
 
-import { Button, Checkbox, InputNumber, Pagination, Spin } from "antd";
+import { Button, Checkbox, InputNumber, Spin } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Agent, Http } from "tandem-client";
 
 import { useFilters } from "../address";
-import { useDesk, useText } from "../context";
+import { useText } from "../context";
 import { ExportButton } from "../export-button";
 import type { Colour } from "../frame/theme";
 import { Wrong } from "../orders/parts";
 import { Mark, reasonOf, Sheet, Vacant } from "../parts";
-import { useGet } from "../query";
+import { useRead } from "../read";
 import { periodIn } from "../reports/period-address";
 import { PeriodFilter } from "../reports/period-filter";
 import { workbook } from "../reports/workbook";
 import { Field, Headings, SaveDialog } from "../sales/parts";
 import { clock, type Key } from "../text";
+import { VisibleRows } from "../visible-rows";
 import { AbsenceDialog } from "./absence-dialog";
-import { SHIFTS } from "./shift-dialog";
+import { NameFilter, namedIn } from "./filters";
 import { absenceName, dayName, hoursOf, timeOf, zone } from "./week";
-
-const PAGE_ROWS = 100;
 
 const STATUSES: Record<Http.AttendanceStatus, [Key, Colour]> = {
   planned: ["shiftUpcoming", "away"],
@@ -45,24 +44,20 @@ function missed({ person, status, signed_in, signed_out }: Http.Attendance, { fr
 
 export function Attendance({ plans }: { plans: boolean }): ReactElement {
   const { t, language } = useText();
-  const { api } = useDesk();
   const [filters, setFilters] = useFilters();
   const [grace, setGrace] = useState<number | null>();
   const [excused, excuse] = useState<Http.Shift>();
   const fallback = plans ? "today" : "thisWeek";
   const { from, to } = periodIn(filters, fallback);
-  const { answer, error, again } = useGet<Http.AttendanceReport>(
-    `/api/v1/attendance?from=${from}&to=${to}&zone=${encodeURIComponent(zone())}`,
-    {
-      after: ({ subject }) => subject === "workforce",
-      everyMs: to - from < 2 * 86_400_000 ? 30_000 : undefined,
-    },
-  );
+  // Somebody becomes late as time passes, without a write.
+  const options = { everyMs: to - from < 2 * 86_400_000 ? 30_000 : undefined, throttleMs: 2_000 };
+  const { answer, error } = useRead("GET /attendance", { query: { from, to, zone: zone() } }, options);
   const isIrregular = ({ status, early_ms }: Http.Attendance): boolean =>
     ["late", "absent"].includes(status) || early_ms > 0;
-  const rows = (answer?.rows ?? []).filter((row) => !filters["irregular"] || isIrregular(row));
-  const page = Math.min(Number(filters["page"]) || 1, Math.ceil(rows.length / PAGE_ROWS));
-  const names = new Map(answer?.staff.people.map(({ id, name }) => [id, name]));
+  const names = new Map(namedIn(filters, answer?.staff.people).map(({ id, name }) => [id, name]));
+  const rows = (answer?.rows ?? []).filter(
+    (row) => (!filters["q"] || names.has(row.person)) && (!filters["irregular"] || isIrregular(row)),
+  );
   const reason = (reason: string): string =>
     reasonOf({ state: "not-ready", reason } as Agent, answer?.reasons ?? {}, t) ?? t("notReady");
   const begins = (row: Http.Attendance): number => row.shift?.from ?? row.absences[0]?.from ?? row.signed_in ?? 0;
@@ -127,6 +122,7 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
     <div className="stack">
       <div className="row">
         <PeriodFilter fallback={fallback} />
+        {plans && <NameFilter />}
         <Checkbox
           checked={Boolean(filters["irregular"])}
           onChange={(event) => setFilters({ irregular: event.target.checked ? "1" : "" })}
@@ -149,19 +145,10 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
           <div className="wide" tabIndex={0}>
             <table className="list">
               <Headings texts={TEXTS} figures={FIGURES} />
-              <tbody>{rows.slice((page - 1) * PAGE_ROWS, page * PAGE_ROWS).map(line)}</tbody>
+              <VisibleRows items={rows} row={line} />
             </table>
           </div>
         )}
-        <Pagination
-          hideOnSinglePage
-          simple
-          showSizeChanger={false}
-          current={page}
-          pageSize={PAGE_ROWS}
-          total={rows.length}
-          onChange={(page) => setFilters({ page: String(page) })}
-        />
       </Sheet>
       {excused && (
         <AbsenceDialog people={answer?.staff.people ?? []} absence={excused} close={() => excuse(undefined)} />
@@ -170,7 +157,7 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
         <SaveDialog
           title={t("shiftGrace")}
           close={() => setGrace(undefined)}
-          save={() => api.ask(`${SHIFTS}/grace`, { method: "PUT", json: { minutes: grace ?? 0 } }).then(again)}
+          save={(call) => call("PUT /shifts/grace", { json: { minutes: grace ?? 0 } })}
         >
           <Field label={t("shiftGraceHint")}>
             <InputNumber min={0} max={60} precision={0} value={grace} onChange={setGrace} />

@@ -5,19 +5,19 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
-import { useWork } from "../orders/asking";
-import { Wrong } from "../orders/parts";
+import { useForm } from "../form";
+import { isSame } from "../merge";
 import { Sheet } from "../parts";
 import { SaveDialog } from "../sales/parts";
-import { useSendTo } from "../send";
-import { SHIFTS } from "./shift-dialog";
+import { useWrite } from "../write";
 import { KINDS } from "./week";
 
 type Draft = Partial<Http.ShiftCode> & { name: string };
 
-const isComplete = ({ kind, start, end }: Draft): boolean => Boolean(kind === "shift" ? start && end : kind);
+const isComplete = (code: Draft): code is Http.ShiftCode =>
+  Boolean(code.kind === "shift" ? code.start && code.end : code.kind);
 
-function Meaning({ code, change }: { code: Draft; change: (code: Draft) => void }): ReactElement {
+function Meaning({ code, change }: { code: Draft; change: (code: Http.ShiftCode) => void }): ReactElement {
   const { t } = useText();
   const time = (field: "start" | "end", label: string): ReactElement => (
     <Input
@@ -25,15 +25,15 @@ function Meaning({ code, change }: { code: Draft; change: (code: Draft) => void 
       className="shift-time"
       aria-label={`${label}, ${code.name}`}
       value={code[field] ?? ""}
-      onChange={(event) => change({ ...code, [field]: event.target.value })}
+      onChange={(event) => change({ ...code, kind: "shift", [field]: event.target.value })}
     />
   );
   return (
     <>
       <Select<Http.ShiftCodeKind>
         className="shift-time"
-        aria-label={`${t("shiftCodeMeaning")}, ${code.name}`}
-        placeholder={t("shiftCodeMeaning")}
+        aria-label={`${t("meaning")}, ${code.name}`}
+        placeholder={t("meaning")}
         value={code.kind ?? null}
         options={Object.entries(KINDS).map(([value, label]) => ({ value, label: t(label) }))}
         onChange={(kind) => change({ name: code.name, kind })}
@@ -46,17 +46,19 @@ function Meaning({ code, change }: { code: Draft; change: (code: Draft) => void 
 
 export function CodesDialog({ codes, close }: { codes: Http.ShiftCode[]; close: () => void }): ReactElement {
   const { t } = useText();
-  const send = useSendTo(SHIFTS);
-  const [before] = useState<Draft[]>(codes);
-  const [drafts, setDrafts] = useState(before);
-  // Only what was edited is sent, so that a colleague's changes stay.
-  const save = (): Promise<unknown> =>
-    send("POST", "codes", {
-      remove: before.filter((code) => !drafts.includes(code)).map(({ name }) => name),
-      add: drafts.filter((code) => !before.includes(code)),
-    });
+  const form = useForm({ name: "shift-codes", saved: codes });
+  const { value: drafts, set: setDrafts } = form;
+  const without = (all: Http.ShiftCode[], others: Http.ShiftCode[]): Http.ShiftCode[] =>
+    all.filter((code) => !others.some((other) => isSame(code, other)));
+  const json = { remove: without(codes, drafts).map(({ name }) => name), add: without(drafts, codes) };
   return (
-    <SaveDialog title={t("shiftCodes")} width={760} close={close} save={save}>
+    <SaveDialog
+      title={t("shiftCodes")}
+      width={760}
+      form={form}
+      close={close}
+      save={(call) => call("POST /shifts/codes", { json })}
+    >
       <div className="soft small">{t("shiftCodesHint")}</div>
       {[...drafts.entries()].map(([at, code]) => (
         <div key={at} className="row">
@@ -69,7 +71,7 @@ export function CodesDialog({ codes, close }: { codes: Http.ShiftCode[]; close: 
             onChange={(event) => setDrafts(drafts.with(at, { ...code, name: event.target.value }))}
           />
           <Meaning code={code} change={(changed) => setDrafts(drafts.with(at, changed))} />
-          <Button onClick={() => setDrafts(drafts.toSpliced(at, 1))}>{t("shiftCodeRemove")}</Button>
+          <Button onClick={() => setDrafts(drafts.toSpliced(at, 1))}>{t("remove")}</Button>
         </div>
       ))}
       <div>
@@ -81,8 +83,7 @@ export function CodesDialog({ codes, close }: { codes: Http.ShiftCode[]; close: 
 
 export function UnknownWords({ words, saved }: { words: string[]; saved: () => void }): ReactElement {
   const { t } = useText();
-  const send = useSendTo(SHIFTS);
-  const { isBusy, error, does } = useWork();
+  const { isBusy, run } = useWrite();
   const [answers, setAnswers] = useState(new Map<string, Draft>());
   const drafts = words.map((name) => answers.get(name) ?? { name });
   const add = drafts.filter(isComplete);
@@ -96,13 +97,12 @@ export function UnknownWords({ words, saved }: { words: string[]; saved: () => v
             <Meaning code={code} change={(changed) => setAnswers(new Map(answers).set(code.name, changed))} />
           </div>
         ))}
-        <Wrong error={error} />
         <div>
           <Button
             type="primary"
             loading={isBusy}
             disabled={add.length === 0}
-            onClick={() => does(() => send("POST", "codes", { add }).then(saved))}
+            onClick={() => run((call) => call("POST /shifts/codes", { json: { add } }).then(saved))}
           >
             {t("shiftWordsSave")}
           </Button>

@@ -11,13 +11,7 @@ import { dayName, timeOf } from "./week";
 
 const SLOT_MS = 1_800_000;
 
-export function Coverage({
-  slots,
-  period: { from, to },
-}: {
-  slots: Http.ShiftCoverage[];
-  period: Period;
-}): ReactElement {
+export function Coverage({ slots, from, to }: Period & { slots: Http.ShiftCoverage[] }): ReactElement {
   const { t, language } = useText();
   const { places, series } = useMemo(() => {
     const known = new Map(slots.map((slot) => [slot.from, slot]));

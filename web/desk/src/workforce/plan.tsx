@@ -1,30 +1,30 @@
 // A week of the shift plan as a calendar of people and days, with its coverage of the forecast.
 
-import { App, Button, Select, Spin } from "antd";
+import { App, Button, Spin } from "antd";
 import { type ReactElement, useState } from "react";
-import type { Change, Http } from "tandem-client";
+import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
 import { ImportButton } from "../imports/button";
-import { useWork } from "../orders/asking";
+import { useNames } from "../names";
 import { UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
 import { Hint, Sheet } from "../parts";
-import { optionsOf } from "../quality/api";
-import { refresh, useGet } from "../query";
+import { useRead } from "../read";
 import { periodOf } from "../reports/figures";
 import { dayOf, daysIn } from "../reports/period-address";
-import { useSendTo } from "../send";
+import type { Takes } from "../routes";
+import { VisibleRows } from "../visible-rows";
+import { useWrite } from "../write";
 import { AbsenceDialog } from "./absence-dialog";
 import { CodesDialog, UnknownWords } from "./codes";
 import { Coverage } from "./coverage";
-import { type Edited, SHIFTS, ShiftDialog } from "./shift-dialog";
+import { ChoiceFilter, NameFilter, namedIn } from "./filters";
+import { type Edited, ShiftDialog } from "./shift-dialog";
 import { absenceName, dayName, daysLater, hoursOf, zone } from "./week";
 
 /** Shifts that one request can change. */
 const CHANGES_MAX = 2_000;
-
-const after = ({ subject }: Change): boolean => subject === "workforce";
 
 /** By person and day. */
 function cellsOf<T extends Http.Shift | Http.Absence>(entries: T[] = []): Map<string, T[]> {
@@ -40,29 +40,26 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
   const { t, language } = useText();
   const { api } = useDesk();
   const { message } = App.useApp();
-  const send = useSendTo(SHIFTS);
-  const work = useWork();
-  const [{ week, queue, team }, setFilters] = useFilters();
+  const name = useNames();
+  const { run, isBusy } = useWrite();
+  const [filters, setFilters] = useFilters();
+  const { week, queue, team } = filters;
   const [edited, edit] = useState<Edited>();
   const [absence, editAbsence] = useState<Pick<Http.Absence, "person" | "from" | "to">>();
   const [editsCodes, setEditsCodes] = useState(false);
   const { from, to } = periodOf("thisWeek", daysIn({ from: week, to: week })?.from);
-  const query = (from: number, to: number): string =>
-    String(new URLSearchParams({ from: String(from), to: String(to), zone: zone(), ...(queue && { queue }) }));
-  const { answer: plan, error } = useGet<Http.ShiftPlan>(`${SHIFTS}?${query(from, to)}`, {
-    after,
-    keepsPrevious: true,
-  });
-  const coverage = useGet<Http.ShiftCoverage[]>(plans ? `${SHIFTS}/coverage?${query(from, to)}` : undefined, { after });
+  const query = { from, to, zone: zone(), queue: queue || null };
+  const { answer: plan, error } = useRead("GET /shifts", { query }, { keepsPrevious: true });
+  const coverage = useRead("GET /shifts/coverage", plans ? { query } : undefined);
   const days = Array.from({ length: 7 }, (_, day) => daysLater(from, day));
-  const people = (plan?.staff.people ?? []).filter((person) => !team || person.team === team);
+  const people = namedIn(filters, plan?.staff.people).filter((person) => !team || person.team === team);
   const byCell = cellsOf(plan?.shifts);
   const absences = cellsOf(plan?.absences);
 
   /** Days that have a shift already keep it. */
   async function copyLastWeek(): Promise<void> {
     const first = daysLater(from, -7);
-    const { shifts } = await api.ask<Http.ShiftPlan>(`${SHIFTS}?${query(first, from)}`);
+    const { shifts } = await api.call("GET /shifts", { query: { ...query, from: first, to: from } });
     const moved = shifts
       .filter((shift) => shift.from >= first)
       .map((shift) => ({ ...shift, from: daysLater(shift.from, 7), to: daysLater(shift.to, 7) }));
@@ -70,16 +67,11 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
       ({ person, from }) => people.some(({ id }) => id === person) && !byCell.has(`${person} ${dayOf(from)}`),
     );
     for (let at = 0; at < add.length; at += CHANGES_MAX)
-      await send("POST", "", { add: add.slice(at, at + CHANGES_MAX) });
+      await api.call("POST /shifts", { json: { add: add.slice(at, at + CHANGES_MAX) } });
     void message.success(t("shiftsCopied", { count: add.length }));
   }
-  async function take(path: string, body: File): Promise<void> {
-    const { added, replaced, absences } = await api.ask<Http.ShiftsImported>(path, {
-      method: "POST",
-      body,
-      within: UPLOAD_WITHIN_MS,
-    });
-    await refresh(SHIFTS);
+  async function take(input: Takes<"POST /shifts/import">): Promise<void> {
+    const { added, replaced, absences } = await api.call("POST /shifts/import", input, { timeoutMs: UPLOAD_WITHIN_MS });
     void message.success(t("shiftsImported", { added, replaced, absences }));
   }
   function cell(person: Http.StaffMember, day: number): ReactElement {
@@ -123,20 +115,14 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
       </td>
     );
   }
-  const select = (
-    name: "queue" | "team",
-    value: string | undefined,
-    names: Record<string, string> = {},
-  ): ReactElement => (
-    <Select
-      allowClear
-      className="staff-choice"
-      aria-label={t(name)}
-      placeholder={t(name)}
-      value={value ?? null}
-      options={optionsOf(names)}
-      onChange={(chosen?: string | null) => setFilters({ [name]: chosen ?? "" })}
-    />
+  const select = (kind: "queue" | "team", known: Record<string, string> = {}): ReactElement => (
+    <ChoiceFilter name={kind} options={Object.keys(known).map((value) => ({ value, label: name(kind, value) }))} />
+  );
+  const row = (person: Http.StaffMember): ReactElement => (
+    <tr key={person.id}>
+      <th scope="row">{person.name}</th>
+      {days.map((day) => cell(person, day))}
+    </tr>
   );
   return (
     <div className="stack">
@@ -146,16 +132,18 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
         <Button onClick={() => setFilters({ week: dayOf(to) })}>{t("shiftWeekAfter")}</Button>
         {plans && (
           <>
-            {select("queue", queue, plan?.staff.queues)}
-            {select("team", team, plan?.staff.teams)}
-            <Button disabled={work.isBusy} onClick={() => work.does(copyLastWeek)}>
+            <NameFilter />
+            {select("queue", plan?.staff.queues)}
+            {select("team", plan?.staff.teams)}
+            <Button disabled={isBusy} onClick={() => run(copyLastWeek)}>
               {t("shiftsCopy")}
             </Button>
             <Button onClick={() => editAbsence({ person: "", from, to: daysLater(from, 1) })}>{t("absenceAdd")}</Button>
             <Button onClick={() => setEditsCodes(true)}>{t("shiftCodes")}</Button>
-            <ImportButton<Http.ShiftsImported>
+            <ImportButton
               label={t("shiftsImport")}
-              route={`${SHIFTS}/import?${new URLSearchParams({ zone: zone() })}`}
+              route="POST /shifts/import"
+              input={{ query: { zone: zone() } }}
               limitMib={8}
               run={take}
               question={({ unknown_words: words }, again) =>
@@ -165,13 +153,13 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
           </>
         )}
       </div>
-      <Wrong error={work.error ?? error ?? coverage.error} />
-      {coverage.answer && <Coverage slots={coverage.answer} period={{ from, to }} />}
+      <Wrong error={error ?? coverage.error} />
+      {coverage.answer && <Coverage slots={coverage.answer} from={from} to={to} />}
       <Sheet data-testid="shift-plan">
         {!plan && !error && <Spin />}
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll it */}
         <div className="wide" tabIndex={0}>
-          <table className="list">
+          <table className="list shift-plan">
             <thead>
               <tr>
                 <th>{t("name")}</th>
@@ -180,14 +168,7 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
                 ))}
               </tr>
             </thead>
-            <tbody>
-              {people.map((person) => (
-                <tr key={person.id}>
-                  <th scope="row">{person.name}</th>
-                  {days.map((day) => cell(person, day))}
-                </tr>
-              ))}
-            </tbody>
+            <VisibleRows items={people} row={row} />
           </table>
         </div>
         <Hint>{plans ? t("shiftsFileHint", { zone: zone() }) : t("shiftsZone", { zone: zone() })}</Hint>

@@ -40,9 +40,7 @@ export const workforce = {
     "Named shifts, and the words that your rosters use. All teams share them. A change leaves planned shifts as they are.",
     "班次名称以及排班表中使用的词语，所有班组共用。修改不影响已排的班次。",
   ],
-  shiftCodeMeaning: ["Meaning", "含义"],
   shiftCodeAdd: ["Add a code", "添加代码"],
-  shiftCodeRemove: ["Remove", "删除"],
   shiftWordsUnknown: ["What do these words mean?", "这些词表示什么？"],
   shiftWordsHint: [
     "Your answers become shift codes, so you are asked only once. Where a cell has its own hours, those apply.",

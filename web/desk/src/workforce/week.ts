@@ -2,6 +2,7 @@
 
 import type { Http } from "tandem-client";
 
+import { formatDate } from "../dates";
 import type { Key } from "../text";
 
 /** The kinds of shift codes and of absences. */
@@ -28,11 +29,8 @@ export function timeOf(at: number): string {
 }
 
 export function dayName(at: number, language: string): string {
-  return new Date(at).toLocaleDateString(language === "zh" ? "zh-CN" : "en-GB", {
-    weekday: "short",
-    day: "numeric",
-    month: "short",
-  });
+  const locale = language === "zh" ? "zh-CN" : "en-GB";
+  return formatDate(new Date(at), locale, { weekday: "short", day: "numeric", month: "short" });
 }
 
 export function hoursOf({ from, to }: Pick<Http.Shift, "from" | "to">): string {

@@ -1,15 +1,15 @@
 // Backups: taking one now, what each node is doing, and the list.
 
-import { Alert, App, Button, Table } from "antd";
+import { Alert, Button, Table } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { TechnicalDetails } from "../../cluster/alarm";
 import { useText } from "../../context";
-import { wrong } from "../../desk";
 import { Head, Hint, Mark, Sheet, Vacant, When } from "../../parts";
-import { useCall, useRoute } from "../../routes";
+import { useRead } from "../../read";
 import type { Key } from "../../text";
+import { useWrite } from "../../write";
 import { Disks, size } from "./disks";
 import { Schedule } from "./schedule";
 
@@ -26,20 +26,17 @@ const PROBLEMS: Record<Http.BackupProblem, Key> = {
 
 export default function BackupsPage(): ReactElement {
   const { t } = useText();
-  const { message } = App.useApp();
-  const call = useCall();
-  const { answer, error, again } = useRoute("GET /backups", {}, POLL);
+  const { run } = useWrite();
+  const { answer, error } = useRead("GET /backups", {}, POLL);
   const isDoing = (task: Http.BackupTask): boolean =>
     !!answer?.nodes.some((node) => node.reachable && node.task === task);
-  const request = (route: "POST /backups" | "POST /backups/verify"): void =>
-    void call(route, {}).then(again, (failure: unknown) => message.error(wrong(failure)));
   return (
     <>
       <Head title={t("backupsTitle")}>
         <Button
           disabled={!answer?.items.length}
           loading={isDoing("verify")}
-          onClick={() => request("POST /backups/verify")}
+          onClick={() => run((call) => call("POST /backups/verify", {}))}
         >
           {t("backupVerify")}
         </Button>
@@ -47,7 +44,7 @@ export default function BackupsPage(): ReactElement {
           type="primary"
           disabled={!answer?.places.length}
           loading={isDoing("back-up")}
-          onClick={() => request("POST /backups")}
+          onClick={() => run((call) => call("POST /backups", {}))}
         >
           {t("backupNow")}
         </Button>
@@ -60,7 +57,7 @@ export default function BackupsPage(): ReactElement {
               <NodeNotice key={node.node} {...node} />
             ))}
             <div className="columns">
-              <Schedule overview={answer} saved={again} />
+              <Schedule overview={answer} />
               <div className="stack">
                 <Disks nodes={answer.nodes} />
                 <List items={answer.items} />
@@ -137,7 +134,7 @@ function List({ items }: { items: Http.ListedBackup[] }): ReactElement {
             { title: t("backupMade"), render: (_, { made }) => <When at={made} /> },
             { title: t("node"), dataIndex: "node" },
             { title: t("backupSize"), render: (_, { bytes }) => (bytes ? size(bytes) : "–") },
-            { title: t("backupState"), render: (_, backup) => state(backup) },
+            { title: t("state"), render: (_, backup) => state(backup) },
           ]}
         />
         <Hint>{t("backupRestoreHint")}</Hint>

@@ -5,35 +5,35 @@ import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../../context";
+import { FormNotice, useForm } from "../../form";
 import { colour } from "../../frame/theme";
 import { Mark, Sheet, When } from "../../parts";
+import { Cancelled } from "../../refused";
 import type { Key } from "../../text";
 import { useCatalog } from "../objects";
 import { useSaveCentre } from "../save";
-import { useUnsaved } from "../unsaved";
 
 const DEFAULT = { every_hours: 24, hour: 2, keep_days: 30 };
 const INTERVALS = [24, 12, 8, 6, 4, 3, 2, 1, 0];
-const INTERVAL_NAMES: Record<number, Key> = { 24: "backupDaily", 1: "backupHourly", 0: "backupManual" };
+const INTERVAL_NAMES: Record<number, Key> = { 24: "everyDay", 1: "everyHour", 0: "backupManual" };
 const HOURS = Array.from({ length: 24 }, (_, hour) => ({ value: hour, label: `${String(hour).padStart(2, "0")}:00` }));
 const DAY_MS = 86_400_000;
 
-export function Schedule({ overview, saved }: { overview: Http.BackupOverview; saved: () => void }): ReactElement {
+export function Schedule({ overview }: { overview: Http.BackupOverview }): ReactElement {
   const { schedule, places, nodes, items } = overview;
   const { t, language } = useText();
   const { modal } = App.useApp();
   const saveCentre = useSaveCentre();
   const timeZone = String(useCatalog().centre["time_zone"] ?? "UTC");
-  const [draft, setDraft] = useUnsaved<Partial<Http.BackupSchedule>>("backups");
-  const { to, ...times } = { ...DEFAULT, ...schedule, ...draft };
-  const place = to ?? places[0]?.name ?? "";
-  const change = (keys: Partial<Http.BackupSchedule>): void => setDraft({ ...draft, ...keys });
+  const form = useForm({ name: "backups", saved: { ...DEFAULT, ...schedule }, about: "/backups", save });
+  const { value: times, change, isDirty } = form;
+  const place = times.to ?? places[0]?.name ?? "";
   const next = Math.min(...nodes.flatMap((node) => (node.reachable && node.next) || []));
   const isOnDataDisk =
     places.some(({ name, on_data_disk }) => name === place && on_data_disk) ||
-    (!draft?.to && nodes.some((node) => node.on_data_disk));
+    (times.to === schedule?.to && nodes.some((node) => node.on_data_disk));
 
-  async function save(): Promise<void> {
+  async function save({ to, ...times }: Http.BackupSchedule & typeof DEFAULT): Promise<void> {
     const days = times.keep_days;
     const count = items.filter(({ made }) => made < Date.now() - days * DAY_MS).length;
     const isShorter = !schedule?.keep_days || days < schedule.keep_days;
@@ -43,11 +43,10 @@ export function Schedule({ overview, saved }: { overview: Http.BackupOverview; s
       cancelText: t("cancel"),
       okButtonProps: { danger: true },
     };
-    if (isShorter && count > 0 && !(await modal.confirm(question))) return;
+    if (isShorter && count > 0 && !(await modal.confirm(question))) throw new Cancelled();
     // The first place is not named, because it may have another path on each node.
-    if (!(await saveCentre({ backups: to && to !== places[0]?.name ? { ...times, to } : times }))) return;
-    setDraft(undefined);
-    saved();
+    if (!(await saveCentre({ backups: to && to !== places[0]?.name ? { ...times, to } : times })))
+      throw new Cancelled();
   }
 
   return (
@@ -65,7 +64,7 @@ export function Schedule({ overview, saved }: { overview: Http.BackupOverview; s
         )
       }
     >
-      <Form layout="vertical" onFinish={() => void save()}>
+      <Form layout="vertical" onFinish={() => form.submit()}>
         <Form.Item label={t("backupPlace")} htmlFor="backup-place">
           <div className="stack">
             <Select
@@ -82,7 +81,7 @@ export function Schedule({ overview, saved }: { overview: Http.BackupOverview; s
           </div>
         </Form.Item>
         <div className="row">
-          <Form.Item label={t("backupEvery")} htmlFor="backup-every" style={{ flex: "1 1 10em" }}>
+          <Form.Item label={t("howOften")} htmlFor="backup-every" style={{ flex: "1 1 10em" }}>
             <Select
               id="backup-every"
               value={times.every_hours}
@@ -113,12 +112,13 @@ export function Schedule({ overview, saved }: { overview: Http.BackupOverview; s
             onChange={(keep_days) => keep_days && change({ keep_days })}
           />
         </Form.Item>
+        <FormNotice form={form} />
         <div className="row">
-          <Button htmlType="submit" disabled={!!schedule && !draft}>
+          <Button htmlType="submit" disabled={!!schedule && !isDirty}>
             {t("backupSave")}
           </Button>
-          {draft && (
-            <Button type="text" onClick={() => setDraft(undefined)}>
+          {isDirty && (
+            <Button type="text" onClick={form.discard}>
               {t("cancel")}
             </Button>
           )}

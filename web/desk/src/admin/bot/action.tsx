@@ -108,7 +108,7 @@ export function TaskAction({ bot: { flow, file, change }, id, task, children }: 
   return (
     <Sheet
       title={t("botAction")}
-      extra={<a href={`#/admin/flow/${flow}?step=${task.step ?? ""}`}>{t("botDesigner")}</a>}
+      extra={<a href={`#/admin/flow/${flow}?step=${task.step ?? ""}`}>{t("openInDesigner")}</a>}
       data-testid="action"
     >
       <div className="set-fields">

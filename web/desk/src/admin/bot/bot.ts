@@ -1,11 +1,8 @@
 // The bot that is open: its draft, and the tests that the node runs on it.
 
-import { keepPreviousData, type UseQueryResult, useQuery } from "@tanstack/react-query";
-
-import { type FlowWork, useDraft } from "../../designer/drafts";
-import { type Gives, type Takes, useCall } from "../../routes";
+import { useFlows } from "../../designer/drafts";
+import type { ReadOptions } from "../../read";
 import type { Fault, FlowFile } from "../types";
-import { useUnsaved } from "../unsaved";
 import { editsBetween, followed, withEdits } from "./edits";
 
 export interface Bot {
@@ -19,11 +16,11 @@ export interface Bot {
   change: (file: FlowFile) => void;
 }
 
-const TEST_TIMEOUT_MS = 60_000;
+/** A test may ask a language model, so it runs again only when its input changes. The last result stays meanwhile. */
+export const TESTING: ReadOptions = { timeoutMs: 60_000, keepsPrevious: true, isFrozen: true };
 
 export function useBot(flow: string): Bot {
-  const { drafts, draft } = useDraft();
-  const [work] = useUnsaved<FlowWork>(`flow/${flow}`);
+  const { drafts, draft, work } = useFlows(flow);
   const file = withEdits(draft?.steps[flow] ?? {}, work?.typed ?? []);
   return {
     flow,
@@ -37,20 +34,4 @@ export function useBot(flow: string): Bot {
       for (const edit of editsBetween(file, followed(file, next))) drafts.type(edit, flow);
     },
   };
-}
-
-/** Runs a test again whenever its input changes. The last result stays meanwhile. */
-export function useTest<R extends "POST /flows/try/chat" | "POST /flows/try/dialogues">(
-  route: R,
-  input: Takes<R>,
-  enabled: boolean,
-): UseQueryResult<Gives<R>> {
-  const call = useCall();
-  const query = useQuery<unknown>({
-    queryKey: [route, input],
-    queryFn: () => call(route, input, TEST_TIMEOUT_MS),
-    placeholderData: keepPreviousData,
-    enabled,
-  });
-  return query as UseQueryResult<Gives<R>>;
 }

@@ -7,12 +7,14 @@ import type { Http } from "tandem-client";
 import { HandOver } from "../../bot/hand-over";
 import { useText } from "../../context";
 import { saved } from "../../designer/steps";
-import { wrong } from "../../desk";
+import { Wrong } from "../../orders/parts";
 import { Hint, Sheet } from "../../parts";
+import { useRead } from "../../read";
+import { destinationName } from "../destinations";
 import { useCatalog } from "../objects";
 import { patched } from "../values";
 import { word } from "../words";
-import { type Bot, useTest } from "./bot";
+import { type Bot, TESTING } from "./bot";
 import { SaveDialogue } from "./dialogues";
 import { FAILING_STEPS, failingSteps } from "./model";
 import type { Script } from "./script";
@@ -35,18 +37,15 @@ export function TestChat({ children, ...props }: Props & { children: ReactNode }
   const isValid = bot.faults.length === 0;
   const [model, setModel] = useState(false);
   const greeting = !voice && lines.length === 0 && { language };
-  const test = useTest(
-    "POST /flows/try/chat",
-    { json: { text: bot.text, voice, variables, lines, model, ...greeting } },
-    isValid,
-  );
-  const { turns = [], end } = test.data ?? {};
+  const json = { text: bot.text, voice, variables, lines, model, ...greeting };
+  const test = useRead("POST /flows/try/chat", isValid ? { json } : undefined, TESTING);
+  const { turns = [], end } = test.answer ?? {};
   const [typed, setTyped] = useState("");
   const log = useRef<HTMLDivElement>(null);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new turn or fault is scrolled into view.
   useEffect(() => void log.current?.scrollTo(0, log.current.scrollHeight), [turns.length, turns.at(-1)?.say, isValid]);
 
-  const isOpen = isValid && (!end || test.isPlaceholderData) && lines.length < LINES_MAX;
+  const isOpen = isValid && (!end || test.isFetching) && lines.length < LINES_MAX;
   const say = (line: string): void => setScript({ ...script, lines: [...lines, line] });
   const restart = (asCall: boolean): void => setScript({ name: "", voice: asCall, variables: {}, lines: [] });
   function send(event: FormEvent): void {
@@ -98,11 +97,7 @@ export function TestChat({ children, ...props }: Props & { children: ReactNode }
         )}
         {end && <End end={end} />}
         {lines.length >= LINES_MAX && <Hint>{t("botTestFull", { count: LINES_MAX })}</Hint>}
-        {test.error && (
-          <div role="alert" className="set-fault">
-            {wrong(test.error)}
-          </div>
-        )}
+        <Wrong error={test.error} />
         {children}
       </div>
       <form className="bot-line" onSubmit={send}>
@@ -126,7 +121,7 @@ export function TestChat({ children, ...props }: Props & { children: ReactNode }
         <SaveDialogue
           bot={bot}
           script={script}
-          turns={test.isPlaceholderData || lines.length === 0 || turns.some(({ why }) => why?.by_model) ? [] : turns}
+          turns={test.isFetching || lines.length === 0 || turns.some(({ why }) => why?.by_model) ? [] : turns}
         />
       </div>
     </Sheet>
@@ -176,9 +171,9 @@ function Skipped({ bot, script, setScript, skipped }: Props & { skipped: Http.Sk
 }
 
 function End({ end }: { end: Http.TrialEnd }): ReactElement {
-  const { t } = useText();
+  const { t, language } = useText();
   const catalog = useCatalog();
-  if (end.end === "number") return <b>{t("botHandedTo", { name: end.number })}</b>;
+  if (end.end === "number") return <b>{t("botHandedTo", { name: destinationName(language, catalog, end.number) })}</b>;
   if (end.end !== "queue") return <b>{t("botEnded")}</b>;
   return (
     <div>

@@ -1,14 +1,13 @@
 // Saved dialogues: test chats that must go the same way before the bot can be saved.
 
-import type { UseQueryResult } from "@tanstack/react-query";
 import { Alert, App, Button, Checkbox, Input, Modal } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../../context";
-import { useDraft } from "../../designer/drafts";
-import { wrong } from "../../desk";
+import { useFlows } from "../../designer/drafts";
 import { Hint, Mark, Sheet, Vacant } from "../../parts";
+import type { Read } from "../../read";
 import type { Bot } from "./bot";
 import { type SavedDialogue, slotLabel, slotsOf, taskTitle } from "./model";
 import { dialogueOf, type Script, scriptOf } from "./script";
@@ -18,10 +17,10 @@ function usePut({
   flow,
   file,
 }: Bot): [put: (name: string, value: SavedDialogue | null) => Promise<boolean>, isBusy: boolean] {
-  const { drafts, tries } = useDraft();
+  const { drafts } = useFlows();
   function put(name: string, value: SavedDialogue | null): Promise<boolean> {
     const entry = [...(file.dialogues ?? []), { name }].findIndex((one) => one.name === name);
-    return tries(drafts.edit([{ key: "dialogues", entry, value }], flow));
+    return drafts.edit([{ key: "dialogues", entry, value }], flow);
   }
   return [put, drafts.isTyped(flow)];
 }
@@ -30,7 +29,7 @@ interface Props {
   bot: Bot;
   results: Http.DialogueResult[];
   /** Missing while the draft cannot be run. */
-  run: UseQueryResult | undefined;
+  run: Read<unknown> | undefined;
   open: (script: Script) => void;
 }
 
@@ -78,7 +77,7 @@ export function Dialogues({ bot, results, run, open }: Props): ReactElement {
     );
   }
   const again = (
-    <Button disabled={!run} loading={run?.isFetching ?? false} onClick={() => run?.refetch()}>
+    <Button disabled={!run} loading={run?.isFetching ?? false} onClick={() => run?.again()}>
       {t("botRun")}
     </Button>
   );
@@ -86,7 +85,7 @@ export function Dialogues({ bot, results, run, open }: Props): ReactElement {
     <Sheet title={t("botDialogues")} extra={again} data-testid="dialogues">
       <Hint>{t("botDialoguesHint")}</Hint>
       <ul className="bot-list">{file.dialogues.map(row)}</ul>
-      {run?.error && <Alert type="error" showIcon title={wrong(run.error)} />}
+      {run?.error && <Alert type="error" showIcon title={run.error} />}
     </Sheet>
   );
 }

@@ -2,9 +2,10 @@
 
 import { links } from "../../designer/graph";
 import { saved } from "../../designer/steps";
+import { isSame } from "../../merge";
 import { idFrom } from "../entries";
 import type { Edit, Entry, FlowFile } from "../types";
-import { changedKeys, isSame, listIn, patched } from "../values";
+import { changedKeys, listIn, patched } from "../values";
 import { botStep, type Slot, slotLabel, slotsOf, type Task, textIn } from "./model";
 
 /** What a task can do without the designer, by the kind of its first step. */
@@ -73,8 +74,8 @@ function freeName(text: string, taken: string[], otherwise: string): string {
   return idFrom(text.slice(0, 28), dashed, otherwise).replaceAll("-", "_");
 }
 
-export const newTaskId = (file: FlowFile, title: string, otherwise: string): string =>
-  freeName(title.replace(/^[^a-z]+/i, ""), Object.keys(file.tasks ?? {}), otherwise);
+export const newTaskId = (file: FlowFile, title: string): string =>
+  freeName(title.replace(/^\P{L}+/u, ""), Object.keys(file.tasks ?? {}), "task");
 
 /** Tasks share a variable only if it has the same meaning in both. */
 export function newSlot(file: FlowFile, task: Task, label: string, type: string): Slot {

@@ -3,12 +3,11 @@
 import { Alert, App, Button, Dropdown, Input, Spin } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { useText } from "../../context";
 import { Hint, Sheet, Vacant, When } from "../../parts";
-import type { Fetched } from "../../query";
-import { type Gives, useCall } from "../../routes";
-import { useTries } from "../save";
+import type { Read } from "../../read";
+import type { Gives } from "../../routes";
+import { useWrite } from "../../write";
 import type { Bot } from "./bot";
 import { withTask } from "./edits";
 import { taskChoices } from "./model";
@@ -20,11 +19,11 @@ export function Misunderstood({
   missed,
 }: {
   bot: Bot;
-  missed: Fetched<Gives<"GET /bots/misunderstood">>;
+  missed: Read<Gives<"GET /bots/misunderstood">>;
 }): ReactElement {
   const { t } = useText();
   const [count, setCount] = useState(PAGE);
-  const { answer, error, again } = missed;
+  const { answer, error } = missed;
   if (!answer) return error ? <Alert type="error" showIcon title={error} /> : <Spin />;
   if (answer.items.length === 0)
     return (
@@ -37,30 +36,28 @@ export function Misunderstood({
       <Hint>{t("botMisunderstoodHint")}</Hint>
       <ul className="bot-list">
         {answer.items.slice(0, count).map((sentence) => (
-          <Sentence key={sentence.text} bot={bot} sentence={sentence} done={again} />
+          <Sentence key={sentence.text} bot={bot} sentence={sentence} />
         ))}
       </ul>
-      {count < answer.items.length && <Button onClick={() => setCount(count + PAGE)}>{t("objectsMore")}</Button>}
+      {count < answer.items.length && <Button onClick={() => setCount(count + PAGE)}>{t("showMore")}</Button>}
     </Sheet>
   );
 }
 
-interface Props {
+function Sentence({
+  bot: { file, change },
+  sentence,
+}: {
   bot: Bot;
   sentence: Http.MisunderstoodSentence;
-  done: () => void;
-}
-
-function Sentence({ bot: { file, change }, sentence, done }: Props): ReactElement {
+}): ReactElement {
   const { t, language } = useText();
   const { message } = App.useApp();
-  const [call, tries] = [useCall(), useTries()];
+  const { run } = useWrite();
   const [text, setText] = useState(sentence.text);
   const example = text.replace(/[•\s]+/g, " ").trim();
 
-  async function dismiss(): Promise<void> {
-    if (await tries(call("POST /bots/misunderstood/dismiss", { json: { ids: [sentence.id] } }))) done();
-  }
+  const dismiss = () => run((call) => call("POST /bots/misunderstood/dismiss", { json: { ids: [sentence.id] } }));
   function addTo(id: string): void {
     const task = file.tasks?.[id];
     change(withTask(file, id, { ...task, examples: [...new Set([...(task?.examples ?? []), example])] }));
@@ -92,8 +89,8 @@ function Sentence({ bot: { file, change }, sentence, done }: Props): ReactElemen
             {t("botAddExample")}
           </Button>
         </Dropdown>
-        <Button type="text" aria-label={`${t("botDismiss")}: ${sentence.text}`} onClick={dismiss}>
-          {t("botDismiss")}
+        <Button type="text" aria-label={`${t("dismiss")}: ${sentence.text}`} onClick={dismiss}>
+          {t("dismiss")}
         </Button>
       </div>
     </li>

@@ -3,18 +3,17 @@
 import "./bot.css";
 
 import { Alert, Button, Select, Spin } from "antd";
-import { type ReactElement, useEffect, useState } from "react";
+import { type ReactElement, useState } from "react";
 import { useNavigate } from "react-router";
-
 import { useFilters, usePathParts } from "../../address";
 import { useText } from "../../context";
 import { FlowActions } from "../../designer/actions";
-import { useDraft } from "../../designer/drafts";
+import { useCurrentDraft, useFlows } from "../../designer/drafts";
 import { UndoButtons } from "../../designer/undo";
 import { Head, Mark } from "../../parts";
-import { useRoute } from "../../routes";
+import { useRead } from "../../read";
 import { TabBar } from "../../tab-bar";
-import { useBot, useTest } from "./bot";
+import { TESTING, useBot } from "./bot";
 import { TestChat } from "./chat";
 import { Dialogues } from "./dialogues";
 import { Misunderstood } from "./misunderstood";
@@ -27,14 +26,11 @@ import { Tasks } from "./tasks";
 export default function BotPage(): ReactElement {
   const { t } = useText();
   const navigate = useNavigate();
-  const { drafts, draft, tries } = useDraft();
+  const draft = useCurrentDraft();
   const [, chosen] = usePathParts();
   const [{ view }, filter] = useFilters();
-  const [isLoaded, setLoaded] = useState(false);
   const [restored, setRestored] = useState(0);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: `tries` is new at each render.
-  useEffect(() => void tries(drafts.load()).then(() => setLoaded(true)), [drafts]);
-  if (!draft || !isLoaded) return <Spin />;
+  if (!draft) return <Spin />;
 
   const bots = Object.keys(draft.flows).filter((id) => botStep(draft.steps[id] ?? {}));
   const flow = bots.find((id) => id === chosen) ?? bots.find((id) => draft.steps[id]?.tasks) ?? bots[0];
@@ -80,14 +76,14 @@ function Workspace({
   children: ReactElement;
 }): ReactElement {
   const { t, language } = useText();
-  const [bot, { draft }] = [useBot(flow), useDraft()];
+  const [bot, { draft }] = [useBot(flow), useFlows()];
   const [{ view }, filter] = useFilters();
   const [script, setScript] = useState<Script>(scriptOf({ name: "" }));
   const hasTests = Boolean(bot.file.dialogues?.length) && bot.faults.length === 0;
-  const tests = useTest("POST /flows/try/dialogues", { json: { text: bot.text } }, hasTests);
-  const results = (hasTests && tests.data?.items) || [];
+  const tests = useRead("POST /flows/try/dialogues", hasTests ? { json: { text: bot.text } } : undefined, TESTING);
+  const results = tests.answer?.items ?? [];
   const failing = results.filter(({ failure }) => failure).length;
-  const missed = useRoute("GET /bots/misunderstood", { query: { flow } });
+  const missed = useRead("GET /bots/misunderstood", { query: { flow } });
   const errors = new Set([draft?.error ?? [], bot.faults.map((fault) => botFault(language, bot.file, fault))].flat());
 
   const tabs = [
@@ -110,15 +106,11 @@ function Workspace({
     { value: "connect", label: t("botConnect"), content: <Connections bot={bot} /> },
   ];
   const tab = tabs.find(({ value }) => value === view) ?? tabs[0];
-  function open(to: string): void {
-    if (to === "misunderstood") missed.again();
-    filter({ view: to, task: "" });
-  }
   return (
     <div className="bot-page">
       <div className="stack">
         {children}
-        <TabBar label={t("knowBot")} tabs={tabs} value={tab?.value} onChange={open} />
+        <TabBar label={t("knowBot")} tabs={tabs} value={tab?.value} onChange={(to) => filter({ view: to, task: "" })} />
         <div key={version} className="stack">
           {tab?.content}
         </div>

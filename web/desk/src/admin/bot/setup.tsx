@@ -5,12 +5,11 @@ import { type FormEvent, type ReactElement, useState } from "react";
 
 import { useNavigateIfShown } from "../../address";
 import { useText } from "../../context";
-import { useDraft } from "../../designer/drafts";
+import { useFlows } from "../../designer/drafts";
 import { STEPS } from "../../designer/steps";
 import { Hint, Sheet, Vacant } from "../../parts";
 import { idFrom } from "../entries";
 import { Fields, Row, type Schema } from "../field";
-import { randomId } from "../identity";
 import { ObjectHistory } from "../object-history";
 import { useCatalog } from "../objects";
 import { Uses } from "../uses";
@@ -33,7 +32,7 @@ function HandOverQueue({ value, change }: { value: string; change: (queue: strin
 
 export function NewBot(): ReactElement {
   const { t, language } = useText();
-  const [catalog, navigate, { drafts, draft, tries }] = [useCatalog(), useNavigateIfShown(), useDraft()];
+  const [catalog, navigate, { drafts, draft }] = [useCatalog(), useNavigateIfShown(), useFlows()];
   const [name, setName] = useState("");
   const [queue = catalog.all("queue")[0]?.id, setQueue] = useState<string>();
   if (!queue)
@@ -48,10 +47,10 @@ export function NewBot(): ReactElement {
     );
   const create = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    const id = idFrom(name, [...Object.keys(draft?.flows ?? {}), ...catalog.taken("flow")], randomId("bot"));
+    const id = idFrom(name, [...Object.keys(draft?.flows ?? {}), ...catalog.taken("flow")], "bot");
     const text = newBot(name.trim(), String(catalog.centre["language"] ?? language), queue);
     setName("");
-    if (await tries(drafts.rewrite(id, () => text))) navigate(`/admin/bot/${id}`);
+    if (await drafts.rewrite(id, () => text)) navigate(`/admin/bot/${id}`);
   };
   return (
     <Sheet title={t("botNew")}>
@@ -78,14 +77,14 @@ export function NewBot(): ReactElement {
 
 export function Settings({ bot: { flow, file, change } }: { bot: Bot }): ReactElement {
   const { t } = useText();
-  const [catalog, { drafts, tries }] = [useCatalog(), useDraft()];
+  const catalog = useCatalog();
   const name = botStep(file) ?? "";
   const step = file.steps?.[name] ?? {};
   const failure = String(step["on_failure"]);
   const person = file.steps?.[failure];
   return (
     <>
-      <Sheet title={t("botSettings")} extra={<a href={`#/admin/flow/${flow}?step=${name}`}>{t("botDesigner")}</a>}>
+      <Sheet title={t("botSettings")} extra={<a href={`#/admin/flow/${flow}?step=${name}`}>{t("openInDesigner")}</a>}>
         <div className="set-fields">
           <Fields of="do:bot" schema={FLOW} value={{ ...file }} change={change} />
           <Fields
@@ -103,9 +102,7 @@ export function Settings({ bot: { flow, file, change } }: { bot: Bot }): ReactEl
           )}
         </div>
       </Sheet>
-      {catalog.value("flow", flow) && (
-        <ObjectHistory kind="flow" id={flow} onUndone={() => void tries(drafts.load())} />
-      )}
+      {catalog.value("flow", flow) && <ObjectHistory kind="flow" id={flow} />}
     </>
   );
 }

@@ -86,13 +86,7 @@ export function Slots({ file, task, edit }: { file: FlowFile; task: Task; edit: 
           />
         </details>
         <span>
-          <Button
-            type="text"
-            icon="↑"
-            aria-label={`${t("typedUp")} ${label}`}
-            disabled={place === 0}
-            onClick={moveUp}
-          />
+          <Button type="text" icon="↑" aria-label={`${t("moveUp")} ${label}`} disabled={place === 0} onClick={moveUp} />
           <Button type="text" icon="✕" aria-label={`${t("remove")} ${label}`} onClick={() => put(others)} />
         </span>
       </li>

@@ -8,7 +8,6 @@ import { useText } from "../../context";
 import { PHRASES, WORDING } from "../../designer/steps";
 import { Hint, Sheet } from "../../parts";
 import { Fields, Row, type Schema } from "../field";
-import { randomId } from "../identity";
 import { patched } from "../values";
 import { ACTIONS, choiceOf, TaskAction } from "./action";
 import { Adder } from "./adder";
@@ -35,7 +34,7 @@ export function Tasks({ bot }: { bot: Bot }): ReactElement {
   if (task) return <TaskForm key={open} bot={bot} id={open} task={task} />;
 
   function add(title: string): void {
-    const id = newTaskId(file, title, randomId("task"));
+    const id = newTaskId(file, title);
     change(withNewTask(file, id, title));
     filter({ task: id });
   }

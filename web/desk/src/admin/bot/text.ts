@@ -15,7 +15,6 @@ export const bot = {
   ],
   botNoQueue: ["A bot needs a queue", "机器人需要一个队列"],
   botAddQueue: ["Add a queue", "添加队列"],
-  botDesigner: ["Open in the designer", "在设计器中打开"],
   botSettings: ["Settings", "设置"],
   botConnect: ["Connect", "接入"],
   botConnectTitle: ["Let customers reach the bot", "让客户使用机器人"],
@@ -136,5 +135,4 @@ export const bot = {
   ],
   botSentence: ["The customer's sentence", "客户的原话"],
   botAddExample: ["Add to a task", "添加为例句"],
-  botDismiss: ["Dismiss", "忽略"],
 } satisfies Record<string, [string, string]>;

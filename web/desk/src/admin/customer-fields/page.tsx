@@ -2,23 +2,23 @@
 
 import "./fields.css";
 
-import { Alert, Button, Input, Select } from "antd";
-import { type ReactElement, useState } from "react";
+import { Button, Input, Select } from "antd";
+import type { ReactElement } from "react";
 
 import { useText } from "../../context";
-import { ENTRIES_MAX, isSame } from "../../customers/draft";
+import { ENTRIES_MAX } from "../../customers/draft";
 import { type Field, keyOf } from "../../customers/typed";
+import { FormNotice, useForm } from "../../form";
 import { Head, Hint, Sheet, Vacant } from "../../parts";
-import { refresh } from "../../query";
+import { Cancelled } from "../../refused";
 import type { Key } from "../../text";
 import { useCatalog } from "../objects";
 import { useSaveCentre } from "../save";
-import { useUnsaved } from "../unsaved";
 
 const TYPES: Record<NonNullable<Field["type"]>, Key> = {
-  text: "typedText",
+  text: "text",
   number: "typedNumber",
-  date: "typedDate",
+  date: "date",
   "yes-no": "typedYesNo",
   choice: "typedChoice",
 };
@@ -33,23 +33,20 @@ export default function CustomerFieldsPage(): ReactElement {
   const { t } = useText();
   const saveCentre = useSaveCentre();
   const stored = (useCatalog().centre["customer_fields"] ?? []) as Field[];
-  const [draft, setDraft] = useUnsaved<{ base: Field[]; fields: Field[] }>("customer-fields");
-  const [isSaving, setSaving] = useState(false);
-  const fields: Field[] = draft?.fields ?? stored.map((field) => ({ ...field, key: keyOf(field) }));
-  const change = (next: Field[]): void => setDraft({ base: draft?.base ?? stored, fields: next });
-
-  async function save(): Promise<void> {
-    setSaving(true);
-    const isSaved = await saveCentre({ customer_fields: fields.map(tidied) }).finally(() => setSaving(false));
-    if (!isSaved) return;
-    setDraft(undefined);
-    void refresh("/api/v1/customer-fields");
-  }
+  const form = useForm<Field[]>({
+    name: "customer-fields",
+    saved: stored.map((field) => ({ ...field, key: keyOf(field) })),
+    about: "/customer-fields",
+    async save(fields) {
+      if (!(await saveCentre({ customer_fields: fields.map(tidied) }))) throw new Cancelled();
+    },
+  });
+  const { value: fields, set: change, isDirty } = form;
 
   function row(field: Field, place: number): ReactElement {
     const { key, name, type = "text", choices = [] } = field;
     const edit = (changes: Partial<Field>): void =>
-      change(fields.map((old) => (old === field ? { ...old, ...changes } : old)));
+      change(fields.map((old, at) => (at === place ? { ...old, ...changes } : old)));
     const others = fields.filter((other) => other !== field);
     const moveUp = (): void => change([...others.slice(0, place - 1), field, ...others.slice(place - 1)]);
     return (
@@ -62,12 +59,12 @@ export default function CustomerFieldsPage(): ReactElement {
           onChange={({ target }) => edit({ name: target.value })}
         />
         <Select
-          aria-label={`${t("typedType")} ${place + 1}`}
+          aria-label={`${t("type")} ${place + 1}`}
           value={type}
           options={Object.entries(TYPES).map(([value, label]) => ({ value, label: t(label) }))}
           onChange={(chosen) => edit({ type: chosen })}
         />
-        <Button type="text" icon="↑" aria-label={`${t("typedUp")} ${name}`} disabled={place === 0} onClick={moveUp} />
+        <Button type="text" icon="↑" aria-label={`${t("moveUp")} ${name}`} disabled={place === 0} onClick={moveUp} />
         <Button type="text" icon="✕" aria-label={`${t("remove")} ${name}`} onClick={() => change(others)} />
         {type === "choice" && (
           <Input.TextArea
@@ -92,15 +89,13 @@ export default function CustomerFieldsPage(): ReactElement {
   return (
     <>
       <Head title={t("typedFields")}>
-        {draft && <Button onClick={() => setDraft(undefined)}>{t("typedDiscard")}</Button>}
-        <Button type="primary" disabled={!draft} loading={isSaving} onClick={() => void save()}>
+        {isDirty && <Button onClick={form.discard}>{t("discardChanges")}</Button>}
+        <Button type="primary" disabled={!isDirty} loading={form.isBusy} onClick={() => form.submit()}>
           {t("keep")}
         </Button>
       </Head>
       <Sheet>
-        {draft && !isSaving && !isSame(draft.base, stored) && (
-          <Alert type="warning" showIcon title={t("typedOutdated")} />
-        )}
+        <FormNotice form={form} />
         {fields.length === 0 ? (
           <Vacant title={t("typedNone")} hint={t("typedNoneHint")}>
             {add}

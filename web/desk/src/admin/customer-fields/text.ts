@@ -11,18 +11,9 @@ export const customerFields = {
     "Agents see the fields in this order. Renaming, changing or removing a field keeps the customers' values.",
     "坐席按此顺序看到各字段。改名、更改类型或删除字段，都会保留客户已有的内容。",
   ],
-  typedType: ["Type", "类型"],
-  typedText: ["Text", "文本"],
   typedNumber: ["Number", "数字"],
-  typedDate: ["Date", "日期"],
   typedYesNo: ["Yes or no", "是/否"],
   typedChoice: ["Choice", "单选"],
   typedOptions: ["Options, one per line", "选项（每行一个）"],
-  typedUp: ["Move up", "上移"],
-  typedDiscard: ["Discard changes", "放弃修改"],
   typedKey: ["Flows and the API still call it “{key}”.", "流程和 API 中仍使用“{key}”。"],
-  typedOutdated: [
-    "Somebody has changed the fields meanwhile. Saving replaces their changes.",
-    "其他人刚刚修改了字段，保存将覆盖其修改。",
-  ],
 } satisfies Record<string, [string, string]>;

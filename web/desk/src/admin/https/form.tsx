@@ -5,10 +5,9 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../../context";
-import { useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
-import { refresh } from "../../query";
-import { useCall } from "../../routes";
+import type { Call } from "../../routes";
+import { useWrite } from "../../write";
 
 const LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
 const FILES_BYTES_MAX = 64_000;
@@ -38,8 +37,7 @@ function initialValues({ order, authority_names }: Http.HttpsStatus): Values {
 export function CertificateForm({ status, onSaved }: { status: Http.HttpsStatus; onSaved: () => void }): ReactElement {
   const { t } = useText();
   const { modal } = App.useApp();
-  const call = useCall();
-  const { does, error, isBusy } = useWork();
+  const { run, error, isBusy } = useWrite({ isInline: true });
   const current = status.method === "upload" ? "upload" : "authority";
   const [method, setMethod] = useState<Method>(status.order ? "acme" : current);
   const [files, setFiles] = useState<UploadFile[]>([]);
@@ -50,7 +48,7 @@ export function CertificateForm({ status, onSaved }: { status: Http.HttpsStatus;
     if (joined.size > FILES_BYTES_MAX) throw new Error(t("tlsTooLarge"));
     return { method, pem: new TextDecoder().decode(await joined.arrayBuffer()) };
   }
-  async function save(values: Values): Promise<void> {
+  async function save(call: Call, values: Values): Promise<void> {
     const added = split(values.names ?? "").filter((name) => !status.root_names.includes(name.toLowerCase()));
     if (method === "authority" && status.root_names.length > 0 && added.length > 0) {
       const content = t("tlsNewRootAsk", { names: added.join(", ") });
@@ -59,7 +57,6 @@ export function CertificateForm({ status, onSaved }: { status: Http.HttpsStatus;
     const saved = await call("PUT /https", { json: await choice(values) });
     // The browser may not trust the new certificate, and only a page load lets it say so.
     if (location.protocol === "https:" && !saved.ordering) return location.reload();
-    await refresh("/api/v1/https");
     onSaved();
   }
   return (
@@ -68,7 +65,7 @@ export function CertificateForm({ status, onSaved }: { status: Http.HttpsStatus;
       layout="vertical"
       className="stack"
       initialValues={initialValues(status)}
-      onFinish={(values) => does(() => save(values))}
+      onFinish={(values) => run((call) => save(call, values))}
     >
       <Radio.Group aria-label={t("tlsSource")} value={method} onChange={({ target }) => setMethod(target.value)}>
         <div className="stack">
@@ -97,7 +94,7 @@ export function CertificateForm({ status, onSaved }: { status: Http.HttpsStatus;
       <Wrong error={error} />
       <div>
         <Button type="primary" htmlType="submit" loading={isBusy}>
-          {t(status.method === "off" ? "tlsTurnOn" : "tlsApply")}
+          {t(status.method === "off" ? "turnOnHttps" : "tlsApply")}
         </Button>
       </div>
     </Form>

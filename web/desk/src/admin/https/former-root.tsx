@@ -5,25 +5,19 @@ import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../../context";
-import { useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
-import { refresh } from "../../query";
-import { useCall } from "../../routes";
+import type { Call } from "../../routes";
+import { useWrite } from "../../write";
 
 export function FormerRoot({ status }: { status: Http.HttpsStatus }): ReactElement | null {
   const { t } = useText();
-  const call = useCall();
-  const { does, error, isBusy } = useWork();
+  const { run, error, isBusy } = useWrite({ isInline: true });
   const former = status.former_root;
   if (!former) return null;
-  async function switchOver(): Promise<void> {
+  async function switchOver(call: Call): Promise<void> {
     await call("PUT /https", { json: { method: "authority", names: status.authority_names } });
     // The browser may not trust the new certificate, and only a page load lets it say so.
     location.reload();
-  }
-  async function forget(): Promise<void> {
-    await call("DELETE /https/former-root", {});
-    await refresh("/api/v1/https");
   }
   return (
     <Alert
@@ -37,7 +31,10 @@ export function FormerRoot({ status }: { status: Http.HttpsStatus }): ReactEleme
           </div>
           <Wrong error={error} />
           <div>
-            <Button loading={isBusy} onClick={() => does(former.served ? switchOver : forget)}>
+            <Button
+              loading={isBusy}
+              onClick={() => run(former.served ? switchOver : (call) => call("DELETE /https/former-root", {}))}
+            >
               {t(former.served ? "tlsFormerSwitch" : "tlsFormerRemoved")}
             </Button>
           </div>

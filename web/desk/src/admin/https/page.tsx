@@ -4,16 +4,16 @@ import { App, Button } from "antd";
 import type { ReactElement } from "react";
 
 import { useText } from "../../context";
-import { useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
 import { Head, Hint, Sheet } from "../../parts";
-import { refresh } from "../../query";
-import { useCall, useRoute } from "../../routes";
+import { useRead } from "../../read";
+import type { Call } from "../../routes";
+import { useWrite } from "../../write";
 import { withScheme } from "./address";
 import { HttpsSetup } from "./setup";
 
 export default function HttpsPage(): ReactElement {
-  const { answer: status } = useRoute("GET /https", {});
+  const { answer: status } = useRead("GET /https", {});
   return (
     <>
       <Head title="HTTPS" />
@@ -30,28 +30,23 @@ export default function HttpsPage(): ReactElement {
 function PlainHttp({ isClosed }: { isClosed: boolean }): ReactElement {
   const { t } = useText();
   const { modal } = App.useApp();
-  const call = useCall();
-  const { does, error } = useWork();
+  const { run, error } = useWrite({ isInline: true });
   const isSecure = location.protocol === "https:";
-  async function setRequired(required: boolean): Promise<void> {
-    await call("PUT /https/required", { json: { required } });
-    await refresh("/api/v1/https");
-  }
-  async function turnOff(): Promise<void> {
+  const requires = (required: boolean) => (call: Call) => call("PUT /https/required", { json: { required } });
+  async function turnOff(call: Call): Promise<void> {
     // A page over plain HTTP could neither use nor replace the secure cookie.
     if (isSecure) await call("DELETE /session", { query: { cookie_only: true } });
     await call("DELETE /https", {});
     if (isSecure) location.assign(withScheme("http", location.href).href + location.hash);
-    else await refresh("/api/v1/https");
   }
-  function ask(action: "tlsRequire" | "tlsTurnOff", work: () => Promise<void>): void {
+  function ask(action: "tlsRequire" | "tlsTurnOff", work: (call: Call) => Promise<unknown>): void {
     const okButtonProps = { danger: action === "tlsTurnOff" };
     modal.confirm({
       title: t(action),
       content: t(okButtonProps.danger ? "tlsTurnOffAsk" : "tlsRequireAsk"),
       okText: t(action),
       okButtonProps,
-      onOk: () => does(work),
+      onOk: () => void run(work),
     });
   }
   return (
@@ -59,9 +54,9 @@ function PlainHttp({ isClosed }: { isClosed: boolean }): ReactElement {
       <p>{t(isClosed ? "tlsPlainClosed" : "tlsPlainOpen")}</p>
       <div className="row">
         {isClosed ? (
-          <Button onClick={() => does(() => setRequired(false))}>{t("tlsAllowPlain")}</Button>
+          <Button onClick={() => run(requires(false))}>{t("tlsAllowPlain")}</Button>
         ) : (
-          <Button disabled={!isSecure} onClick={() => ask("tlsRequire", () => setRequired(true))}>
+          <Button disabled={!isSecure} onClick={() => ask("tlsRequire", requires(true))}>
             {t("tlsRequire")}
           </Button>
         )}

@@ -8,7 +8,8 @@ import { useText } from "../../context";
 import { formatDate } from "../../dates";
 import { HOME } from "../../home";
 import { Mark } from "../../parts";
-import { urlOf, useRoute } from "../../routes";
+import { useRead } from "../../read";
+import { urlOf } from "../../routes";
 import { covers, secureUrl } from "./address";
 import { CertificateForm } from "./form";
 import { FormerRoot } from "./former-root";
@@ -24,7 +25,7 @@ const TRUST_STEPS = [
 /** `next` is the hash of the page to continue at. */
 export function HttpsSetup({ next }: { next: string }): ReactElement | null {
   const { t } = useText();
-  const { answer: status, error } = useRoute("GET /https", {}, { everyMs: POLL_MS });
+  const { answer: status, error } = useRead("GET /https", {}, { everyMs: POLL_MS });
   const [isChanging, setChanging] = useState(false);
   const failure = error ? <Alert type="error" title={error} /> : null;
   if (!status) return failure;

@@ -5,7 +5,6 @@ export const https = {
   ],
   tlsOn: ["HTTPS is on", "HTTPS 已启用"],
   tlsInactive: ["There is no valid certificate", "没有有效的证书"],
-  tlsTurnOn: ["Turn on HTTPS", "启用 HTTPS"],
   tlsContinue: ["Continue over HTTPS", "通过 HTTPS 继续"],
   tlsChange: ["Change certificate", "更换证书"],
   tlsApply: ["Use this certificate", "使用此证书"],

@@ -1,14 +1,17 @@
 // Booking a callback: when, at which number, and whether the calling rules allow it.
 
 import { App, AutoComplete, Button, Checkbox, Input } from "antd";
-import { type ReactNode, useEffect, useId, useState } from "react";
+import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
-
 import { useNow, useText } from "../../context";
-import { useGet } from "../../query";
+import { useNames } from "../../names";
+import { useRead } from "../../read";
 import type { Key, Language } from "../../text";
-import { CAMPAIGNS } from "../api";
-import { isBookable, type ResultDraft, timeIn, typedTime } from "./result";
+import { useAfterPause } from "../../typing";
+import { pathOf, sentenceOf } from "../api";
+import { Labelled } from "../parts";
+import type { DraftProps } from "./answer-fields";
+import { isBookable, timeIn, typedTime } from "./result";
 import { leadName } from "./work";
 
 const QUICK_TIMES: [label: Key, minutes: number][] = [
@@ -21,16 +24,11 @@ const QUICK_TIMES: [label: Key, minutes: number][] = [
 /** A number is checked once its typing has paused for this long. */
 const TYPED_MS = 500;
 
-interface Props {
-  lead: Http.CampaignLead;
-  draft: ResultDraft;
-  change: (part: Partial<ResultDraft>) => void;
-}
+type Props = DraftProps & { lead: Http.CampaignLead };
 
 export function Callback({ lead, draft, change }: Props): ReactNode {
   const { t, language } = useText();
   const now = useNow();
-  const [timeId, phoneId] = [useId(), useId()];
   const due = new Date(draft.callback).getTime();
   return (
     <>
@@ -45,29 +43,25 @@ export function Callback({ lead, draft, change }: Props): ReactNode {
         </Checkbox>
       </div>
       <div className="lead-fields">
-        <div>
-          <label htmlFor={timeId}>{t("leadCallbackAt")}</label>
+        <Labelled
+          label={t("leadCallbackAt")}
+          help={due > 0 && t("leadCallbackLocal", { time: timeIn(lead.zones, due, language) })}
+        >
           <Input
-            id={timeId}
             type="datetime-local"
             max="2999-12-31T23:59"
             value={draft.callback}
             onChange={({ target }) => change({ callback: target.value })}
           />
-          {due > 0 && (
-            <div className="soft small">{t("leadCallbackLocal", { time: timeIn(lead.zones, due, language) })}</div>
-          )}
-        </div>
-        <div>
-          <label htmlFor={phoneId}>{t("leadCallbackPhone")}</label>
+        </Labelled>
+        <Labelled label={t("leadCallbackPhone")}>
           <AutoComplete
-            id={phoneId}
             maxLength={32}
             value={draft.phone ?? lead.phone}
             options={lead.phones.filter((phone) => phone !== lead.phone).map((value) => ({ value }))}
             onChange={(phone: string) => change({ phone })}
           />
-        </div>
+        </Labelled>
       </div>
       {isBookable(due, now) && <RuleCheck lead={lead} draft={draft} change={change} due={due} />}
     </>
@@ -77,14 +71,13 @@ export function Callback({ lead, draft, change }: Props): ReactNode {
 /** Names the rule that forbids the time, while the customer can still agree to another. */
 function RuleCheck({ lead, draft, change, due }: Props & { due: number }): ReactNode {
   const { t, language } = useText();
-  const [phone, setPhone] = useState(draft.phone?.trim());
-  useEffect(() => {
-    const timer = setTimeout(() => setPhone(draft.phone?.trim()), TYPED_MS);
-    return () => clearTimeout(timer);
-  }, [draft.phone]);
-  const query = new URLSearchParams({ at_ms: `${due}`, personal: `${draft.isPersonal}`, ...(phone ? { phone } : {}) });
-  const path = `${CAMPAIGNS}/${lead.campaign}/leads/${lead.number}/callback-check?${query}`;
-  const { answer, error } = useGet<Http.CallbackBooking>(path);
+  const nameOf = useNames();
+  const phone = useAfterPause(draft.phone?.trim(), TYPED_MS);
+  const query = { at_ms: due, personal: draft.isPersonal, phone: phone || null };
+  const { answer, error } = useRead("GET /campaigns/{campaign}/leads/{lead}/callback-check", {
+    path: pathOf(lead),
+    query,
+  });
   if (!error && !answer?.rule)
     return (
       answer &&
@@ -93,7 +86,7 @@ function RuleCheck({ lead, draft, change, due }: Props & { due: number }): React
   const allowed = answer?.due_ms !== due && answer?.due_ms;
   return (
     <div role="alert" className="row lead-error">
-      {error ?? (answer && obstacleOf(answer, language))}
+      {error ?? (answer && nameOf.of(sentenceOf(answer)))}
       {allowed && (
         <Button size="small" onClick={() => change({ callback: typedTime(allowed) })}>
           {t("leadCallbackEarliest", { time: dayAndTime(typedTime(allowed), language) })}
@@ -101,10 +94,6 @@ function RuleCheck({ lead, draft, change, due }: Props & { due: number }): React
       )}
     </div>
   );
-}
-
-function obstacleOf({ text, text_zh }: Http.CallbackBooking, language: Language): ReactNode {
-  return language === "zh" ? text_zh : text;
 }
 
 function dayAndTime(at: number | string, language: Language): string {
@@ -117,6 +106,7 @@ function dayAndTime(at: number | string, language: Language): string {
 /** The agent has promised a time, so they have to learn when the calling rules do not allow it. */
 export function useBookedNotice(lead: Http.CampaignLead): (booked: Http.CampaignWork["booked"]) => void {
   const { t, language } = useText();
+  const nameOf = useNames();
   const { notification } = App.useApp();
   return (booked) => {
     if (!booked?.rule) return;
@@ -126,6 +116,6 @@ export function useBookedNotice(lead: Http.CampaignLead): (booked: Http.Campaign
     const title = time
       ? t(isMoved ? "leadCallbackMoved" : "leadCallbackAtRisk", { who, time })
       : t("leadCallbackNever", { who });
-    notification.warning({ title, description: obstacleOf(booked, language), placement: "bottomLeft", duration: 0 });
+    notification.warning({ title, description: nameOf.of(sentenceOf(booked)), duration: 0 });
   };
 }

@@ -2,7 +2,6 @@
 // The node refuses a number that is listed for all calls.
 
 import type { App } from "antd";
-import type { Http } from "tandem-client";
 
 import { type Api, Refused } from "../../api";
 import type { Text } from "../../context";
@@ -20,7 +19,7 @@ const NOT_LISTED = ["not-found", "bad-request"];
 
 export async function mayDial(api: Api, { message, modal }: Dialogs, t: Text["t"], number: string): Promise<boolean> {
   if (!OUTSIDE_NUMBER.test(number)) return true;
-  const lookup = api.ask<Http.DoNotCallEntry>(`/api/v1/campaigns/do-not-call/${encodeURIComponent(number)}`).then(
+  const lookup = api.call("GET /campaigns/do-not-call/{phone}", { path: { phone: number } }).then(
     (entry) => Boolean(entry.purpose),
     (error: unknown) => (error instanceof Refused && NOT_LISTED.includes(error.body.code) ? false : undefined),
   );

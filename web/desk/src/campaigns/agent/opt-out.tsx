@@ -2,18 +2,18 @@
 
 import { Button, Checkbox, Input, Modal } from "antd";
 import { type ReactNode, useState } from "react";
-
+import type { Http } from "tandem-client";
 import { Refused } from "../../api";
-import { useDesk, useText } from "../../context";
-import { wrong } from "../../desk";
-import { useDraft, useWork } from "../../orders/asking";
+import { useText } from "../../context";
+import { useForm } from "../../form";
 import { Mark } from "../../parts";
-import { CAMPAIGNS } from "../api";
+import type { Call } from "../../routes";
+import { useWrite } from "../../write";
 
 export default function OptOut({ call }: { call: string }): ReactNode {
   const { t } = useText();
   const [isOpen, setOpen] = useState(false);
-  const [isRecorded, setRecorded] = useDraft<boolean>(`opt-out.${call}`);
+  const { value: isRecorded, set: setRecorded } = useForm({ name: `opt-out.${call}`, saved: false });
   return (
     <div className="row">
       <Button size="small" onClick={() => setOpen(true)}>
@@ -26,16 +26,15 @@ export default function OptOut({ call }: { call: string }): ReactNode {
 }
 
 function Dialog({ call, onRecorded, close }: { call: string; onRecorded: () => void; close: () => void }): ReactNode {
-  const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const { run, isBusy, error, failure } = useWrite({ isInline: true });
   const [isMarketingOnly, setMarketingOnly] = useState(false);
   const [phone, setPhone] = useState<string>();
-  const isWithheld = error instanceof Refused && error.body.reason?.code === "opt-out-needs-number";
+  const isWithheld = failure instanceof Refused && failure.body.reason?.code === "opt-out-needs-number";
 
-  async function record(): Promise<void> {
-    const json = { purpose: isMarketingOnly ? "marketing" : undefined, phone: phone?.trim() || undefined };
-    await api.ask(`${CAMPAIGNS}/calls/${encodeURIComponent(call)}/opt-out`, { method: "POST", json });
+  async function record(send: Call): Promise<void> {
+    const json: Http.CallOptOut = { purpose: isMarketingOnly ? "marketing" : null, phone: phone?.trim() || null };
+    await send("POST /campaigns/calls/{id}/opt-out", { path: { id: call }, json });
     onRecorded();
     close();
   }
@@ -47,14 +46,14 @@ function Dialog({ call, onRecorded, close }: { call: string; onRecorded: () => v
       okText={t("leadOptOut")}
       cancelText={t("cancel")}
       confirmLoading={isBusy}
-      onOk={() => does(record)}
+      onOk={() => run(record)}
       onCancel={close}
     >
       <div className="stack">
         <Checkbox checked={isMarketingOnly} onChange={({ target }) => setMarketingOnly(target.checked)}>
           {t("leadOptOutMarketing")}
         </Checkbox>
-        {error !== undefined && <div role="alert">{wrong(error)}</div>}
+        {error !== undefined && <div role="alert">{error}</div>}
         {(isWithheld || phone !== undefined) && (
           <Input
             autoFocus

@@ -33,7 +33,7 @@ export function LeadPanel({ item, side, isOpened, setOpened }: Props): ReactNode
   const { t, language } = useText();
   const floor = useFloor();
   const { lead, call } = item;
-  const reason = useHandoverReason(lead);
+  const reason = useHandoverReason(item);
   const isWide = Grid.useBreakpoint().lg;
   const live = ownCall(floor)?.id === call ? ownCall(floor) : undefined;
   const { phone } = useShown(useDesk().lights);
@@ -102,9 +102,9 @@ export function LeadPanel({ item, side, isOpened, setOpened }: Props): ReactNode
         </div>
       )}
       {live && !isOtherMatter && <HandedOver call={live} />}
-      <Attempts form={item.form} title={t("leadInThisCall")} attempts={item.colleagues ?? []} />
+      <Attempts item={item} title={t("leadInThisCall")} attempts={item.colleagues ?? []} />
       {Object.keys(item.survey_answers ?? {}).length > 0 && (
-        <Attempts form={[]} title={t("leadSurveyAnswers")} attempts={[{ answers: item.survey_answers }]} />
+        <Attempts item={item} title={t("leadSurveyAnswers")} attempts={[{ answers: item.survey_answers }]} />
       )}
       {item.script && !isOtherMatter && <Script item={item} />}
       {call &&
@@ -114,14 +114,14 @@ export function LeadPanel({ item, side, isOpened, setOpened }: Props): ReactNode
             <Mark tone="free">{t("leadSaved")}</Mark>
             {item.saved && (
               <Button size="small" onClick={() => setOpened(true)}>
-                {t("leadCorrect")}
+                {t("correct")}
               </Button>
             )}
           </div>
         ) : (
           <ResultForm key={call} item={item} call={call} isRinging={isRinging} close={() => setOpened(false)} />
         ))}
-      <Attempts form={item.form} title={t("leadAttempts")} attempts={item.attempts} />
+      <Attempts item={item} title={t("leadAttempts")} attempts={item.attempts} />
       {side && isWide ? createPortal(<LeadFacts lead={lead} />, side) : <LeadFacts lead={lead} />}
     </section>
   );
@@ -135,7 +135,7 @@ function Script({ item }: { item: Item }): ReactNode {
   return (
     <div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a long script is scrolled by keyboard. */}
-      <section className="lead-script" aria-label={t("leadScript")} tabIndex={0}>
+      <section className="lead-script" aria-label={t("script")} tabIndex={0}>
         {parts.map(({ text, url }, index) =>
           url ? (
             // biome-ignore lint/suspicious/noArrayIndexKey: a link can occur twice, and the parts never move.
@@ -157,12 +157,7 @@ function LeaveMessage({ call }: { call: string }): ReactNode {
   const { leaveMessage } = useLeadActions();
   useShortcuts({ KeyV: () => leaveMessage(call) });
   return (
-    <Button
-      size="small"
-      title="Alt+V"
-      aria-keyshortcuts="Alt+V"
-      onClick={({ detail }) => detail < 2 && leaveMessage(call)}
-    >
+    <Button size="small" title="Alt+V" aria-keyshortcuts="Alt+V" onClick={() => leaveMessage(call)}>
       {t("leadLeaveMessage")}
     </Button>
   );

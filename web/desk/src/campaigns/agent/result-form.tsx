@@ -1,30 +1,29 @@
 // The campaign's form and results for one call. What is typed is kept in this tab until the server has it.
 
-import { App, Button, Input, Select } from "antd";
+import { App, Button, Input } from "antd";
 import { type KeyboardEvent, type ReactNode, useId, useRef, useState } from "react";
 import { flushSync } from "react-dom";
 import type { Http } from "tandem-client";
-
 import { useNoteKey } from "../../agent/note-key";
 import { Summary } from "../../agent/wrap-up";
 import { useModule } from "../../branding";
 import { useDesk, useFloor, useText } from "../../context";
-import { wrong } from "../../desk";
 import { ownCall } from "../../floor";
+import { FormNotice, useForm } from "../../form";
 import { Guarded } from "../../frame/guarded";
-import { newId, useDraft } from "../../orders/asking";
-import { refresh } from "../../query";
+import { refreshed } from "../../freshness";
+import { useRead } from "../../read";
 import { typedMoney } from "../../sales/money";
 import { NewSalesOrder } from "../../sales/new-order";
-import { CAMPAIGNS } from "../api";
-import { useLeadActions, WORK } from "./actions";
+import { useLeadActions } from "./actions";
+import { AnswerFields, type DraftProps } from "./answer-fields";
 import { Callback, useBookedNotice } from "./callback";
 import { ignoreKeys, useKeys } from "./keys";
-import { answerOf, draftOf, keysOf, type ResultDraft, resultOf } from "./result";
+import { draftOf, keysOf, type ResultDraft, resultOf } from "./result";
 import { campaignWork, endedCall, type Item, isDialledByAgents } from "./work";
 
-/** The server's limits. */
-const [ANSWER_CHARACTERS_MAX, NOTE_CHARACTERS_MAX] = [500, 2_000];
+/** The server's limit. */
+const NOTE_CHARACTERS_MAX = 2_000;
 
 /** Their key does not save them: they take more input, or cannot be undone. */
 const CONFIRMED_KINDS: Http.CampaignResult["kind"][] = ["sale", "callback", "do-not-call"];
@@ -51,21 +50,22 @@ export function ResultForm({ item, call, isRinging, close }: Props): ReactNode {
   const noteField = useNoteKey(hasNoteKey ? "on-key" : "never");
   const { message } = App.useApp();
   const tellBooked = useBookedNotice(item.lead);
-  const [draft = draftOf(item.saved), setDraft] = useDraft<ResultDraft>(`campaign-result.${call}`);
-  const [error, setError] = useState<string>();
-  const [isSaving, setSaving] = useState(false);
+  const form = useForm({ name: `campaign-result.${call}`, saved: draftOf(item.saved) });
+  const { isBusy: isSaving } = form;
+  const orders = useRead("GET /sales/orders", hasSales ? { query: { call } } : undefined).answer?.items ?? [];
+  // The node counts the orders of a call, whatever amount its result has.
+  const ordered = orders.length > 0 ? orders.reduce((sum, { net }) => sum + net, 0) : undefined;
+  const draft = ordered === undefined ? form.value : { ...form.value, amount: typedMoney(ordered) };
   const [isOrderPending, setOrderPending] = useState(false);
   const kind = item.results.find(({ code }) => code === draft.result)?.kind;
 
   function change(part: Partial<ResultDraft>): void {
-    setDraft({ ...draft, ...part });
-    setError(undefined);
+    form.change(part);
+    form.clearError();
   }
 
   function addOrder(amount: number): void {
-    const ordered = (draft.ordered ?? (item.is_returned ? item.saved?.amount : 0) ?? 0) + amount;
-    const sale = { ...draft, ordered, amount: typedMoney(ordered) };
-    change(sale);
+    const sale = { ...draft, amount: typedMoney((ordered ?? 0) + amount) };
     // Nobody is asked for a returned call's result, and without one the buyer would be dialled again.
     if (item.is_returned && !item.has_result) void save(sale, false);
   }
@@ -75,29 +75,22 @@ export function ResultForm({ item, call, isRinging, close }: Props): ReactNode {
     typed: ResultDraft,
     lacksOrder: boolean = isOrderPending,
   ): Promise<Http.CampaignWork | undefined> {
-    if (isRinging || isSaving) return;
-    const isSale = typed.result === draft.result && kind === "sale";
-    if (isSale && lacksOrder) return void setError(t("leadOrderPending"));
-    const json = resultOf(typed, item, Date.now() + desk.floor.get().clockOff);
-    if ("problem" in json) return void setError(t(json.problem, { label: json.label ?? "" }));
-    setSaving(true);
+    if (isRinging) return;
     let work: Http.CampaignWork | undefined;
-    try {
-      const path = `${CAMPAIGNS}/calls/${encodeURIComponent(call)}/result?command=${newId()}`;
-      work = await desk.api.ask<Http.CampaignWork>(path, { method: item.has_result ? "PUT" : "POST", json });
+    await form.submit(async (_, send) => {
+      if (typed.result === draft.result && kind === "sale" && lacksOrder) throw new Error(t("leadOrderPending"));
+      const json = resultOf(typed, item, Date.now() + desk.floor.get().clockOff);
+      if ("problem" in json) throw new Error(t(json.problem, { label: json.label ?? "" }));
+      work = await send(`${item.has_result ? "PUT" : "POST"} /campaigns/calls/{id}/result`, {
+        path: { id: call },
+        json,
+      });
       tellBooked(work.booked);
       const result = item.results.find(({ code }) => code === typed.result)?.label ?? "";
       void message.success(t("leadSavedAs", { result }));
-    } catch (error) {
-      setError(wrong(error));
-    }
-    // After a refusal too: the campaign may have another form by now.
-    await refresh(WORK);
-    if (work) {
-      setDraft(undefined);
+      await refreshed();
       close();
-    }
-    setSaving(false);
+    });
     return work;
   }
 
@@ -135,7 +128,7 @@ export function ResultForm({ item, call, isRinging, close }: Props): ReactNode {
     // biome-ignore lint/a11y/noStaticElementInteractions: the keys come from the fields inside.
     <div className="stack" onKeyDown={onKeyDown}>
       <fieldset ref={choices} className="desk-results" tabIndex={-1}>
-        <legend>{t("leadResult")}</legend>
+        <legend>{t("result")}</legend>
         {item.results.map((result) => (
           <label key={result.code}>
             <input
@@ -154,14 +147,7 @@ export function ResultForm({ item, call, isRinging, close }: Props): ReactNode {
       {kind === "do-not-call" && <div>{t("leadDoNotCallHint")}</div>}
       {item.form.length > 0 && (
         <div className="lead-fields">
-          {item.form.map((field) => (
-            <FormField
-              key={field.name}
-              field={field}
-              value={answerOf(draft, field.name)}
-              change={(value) => change({ answers: { ...draft.answers, [field.name]: value } })}
-            />
-          ))}
+          <AnswerFields form={item.form} draft={draft} change={change} />
         </div>
       )}
       {kind === "sale" && (
@@ -171,14 +157,13 @@ export function ResultForm({ item, call, isRinging, close }: Props): ReactNode {
               <NewSalesOrder
                 phone={item.lead.phone}
                 name={item.lead.name}
-                fields={item.lead.fields}
                 call={call}
                 onSaved={addOrder}
                 onPending={setOrderPending}
               />
             )}
           </Guarded>
-          <Amount id={amountId} draft={draft} change={change} />
+          <Amount id={amountId} isFixed={ordered !== undefined} draft={draft} change={change} />
         </>
       )}
       <Input.TextArea
@@ -193,6 +178,7 @@ export function ResultForm({ item, call, isRinging, close }: Props): ReactNode {
       <Guarded key={call}>
         <Summary call={call} note={draft.note} setNote={(note) => change({ note })} />
       </Guarded>
+      {!isSaving && <FormNotice form={{ ...form, error: undefined }} />}
       <div className="row lead-save">
         <Button
           type="primary"
@@ -207,7 +193,7 @@ export function ResultForm({ item, call, isRinging, close }: Props): ReactNode {
         {item.has_result && (
           <Button
             onClick={() => {
-              setDraft(undefined);
+              form.discard();
               close();
             }}
           >
@@ -215,63 +201,24 @@ export function ResultForm({ item, call, isRinging, close }: Props): ReactNode {
           </Button>
         )}
         <span role="alert" className="lead-error">
-          {error}
+          {form.error}
         </span>
       </div>
     </div>
   );
 }
 
-interface FieldProps {
-  field: Http.CampaignField;
-  value: string;
-  change: (value: string) => void;
-}
-
-function FormField({ field: { label, choices = [], required }, value, change }: FieldProps): ReactNode {
-  const { t } = useText();
-  const id = useId();
-  return (
-    <div>
-      <label htmlFor={id}>
-        {label} {required && <span className="small">({t("leadNeededForSale")})</span>}
-      </label>
-      {choices.length > 0 ? (
-        <Select<string | null>
-          id={id}
-          allowClear
-          showSearch
-          value={value || null}
-          onChange={(choice) => change(choice ?? "")}
-          options={choices.map((choice) => ({ value: choice }))}
-        />
-      ) : (
-        <Input
-          id={id}
-          maxLength={ANSWER_CHARACTERS_MAX}
-          value={value}
-          onChange={({ target }) => change(target.value)}
-        />
-      )}
-    </div>
-  );
-}
-
-interface AmountProps {
-  id: string;
-  draft: ResultDraft;
-  change: (part: Partial<ResultDraft>) => void;
-}
-
-function Amount({ id, draft, change }: AmountProps): ReactNode {
+/** `isFixed`: the call has sales orders, and their sum is its amount. */
+function Amount({ id, isFixed, draft, change }: DraftProps & { id: string; isFixed: boolean }): ReactNode {
   const { t } = useText();
   return (
     <div className="lead-fields">
       <div>
-        <label htmlFor={id}>{t("leadAmount")}</label>
+        <label htmlFor={id}>{t("amount")}</label>
         <Input
           id={id}
           inputMode="decimal"
+          readOnly={isFixed}
           value={draft.amount}
           onChange={({ target }) => change({ amount: target.value })}
         />

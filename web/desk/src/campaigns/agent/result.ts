@@ -12,8 +12,6 @@ export interface ResultDraft {
   result: string;
   answers: Record<string, string>;
   amount: string;
-  /** The sum of the sales orders that were placed in the call, in hundredths. */
-  ordered?: number;
   note: string;
   /** In the browser's time zone, as a date and time field writes it. */
   callback: string;

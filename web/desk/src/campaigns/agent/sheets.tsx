@@ -3,14 +3,11 @@
 import { Button, Input } from "antd";
 import { type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { useFloor, useNow, useText } from "../../context";
 import { Hint, Mark, Sheet, When } from "../../parts";
-import { useGet } from "../../query";
-import type { Page } from "../../records";
+import { useRead } from "../../read";
 import { useShown } from "../../shown";
 import type { Key } from "../../text";
-import { CAMPAIGNS } from "../api";
 import { useLeadActions } from "./actions";
 import "./campaign-agent.css";
 import { useKeys } from "./keys";
@@ -95,7 +92,7 @@ export default function CampaignSheets({ side }: { side: HTMLElement | null }): 
         </Sheet>
       )}
       {dialled.length > 0 && (
-        <Sheet title={t("leadCampaigns")} data-testid="own-campaigns">
+        <Sheet title={t("campaigns")} data-testid="own-campaigns">
           <ul className="desk-lines">
             {dialled.map((campaign) => (
               <CampaignLine
@@ -113,7 +110,7 @@ export default function CampaignSheets({ side }: { side: HTMLElement | null }): 
         <Sheet title={t("leadRecent")} data-testid="recent-results">
           <ul className="desk-lines">
             {recent.map((item) => (
-              <LeadLine key={keyOf(item)} lead={item.lead} action="leadCorrect" open={() => open(item)}>
+              <LeadLine key={keyOf(item)} lead={item.lead} action="correct" open={() => open(item)}>
                 <span className="soft">{item.campaign_name}</span>
                 <span>{savedLabel(item)}</span>
               </LeadLine>
@@ -191,8 +188,8 @@ function CampaignLine({ campaign: { number, name, mode }, holdsLead, hasKey }: C
 function Choices({ campaign, take }: { campaign: number; take: (lead: number) => void }): ReactNode {
   const { t } = useText();
   const [q, setQ] = useState("");
-  const query = new URLSearchParams({ limit: String(CHOICES), ...(q ? { q } : {}) });
-  const { answer, error } = useGet<Page<Http.CampaignLead>>(`${CAMPAIGNS}/${campaign}/choices?${query}`);
+  const query = { limit: CHOICES, ...(q && { q }) };
+  const { answer, error } = useRead("GET /campaigns/{campaign}/choices", { path: { campaign }, query });
   return (
     <div className="lead-choices">
       <Input.Search

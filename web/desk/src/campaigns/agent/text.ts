@@ -1,7 +1,6 @@
 // The texts of an agent's work in campaigns.
 
 export const campaignAgent = {
-  leadCampaigns: ["Campaigns", "外呼活动"],
   leadNext: ["Next lead", "下一条名单"],
   leadChoose: ["Choose a lead", "选择名单"],
   leadFind: ["Name, or number with country code", "姓名，或带国家代码的号码"],
@@ -13,10 +12,8 @@ export const campaignAgent = {
   leadLater: ["Later", "稍后"],
   leadReserved: ["Reserved for you", "为您保留"],
   leadLocalTime: ["Local time", "当地时间"],
-  leadReference: ["Reference", "外部编号"],
   leadOtherNumbers: ["Other numbers", "其他号码"],
   leadAttempts: ["Earlier attempts", "此前的呼叫"],
-  leadScript: ["Script", "话术"],
   leadMissing: ["This lead has no value for: {names}", "此名单缺少以下内容：{names}"],
   leadFollowUp: ["Follow-up call", "人工回访"],
   leadFollowUpFor: ["Follow-up call: {who}", "人工回访：{who}"],
@@ -25,9 +22,7 @@ export const campaignAgent = {
     "In the automatic call, the answer to “{question}” was “{answer}”.",
     "自动外呼中，客户对“{question}”的回答是“{answer}”。",
   ],
-  leadResult: ["Result", "结果"],
   leadNeededForSale: ["required for a sale", "成交时必填"],
-  leadAmount: ["Amount", "金额"],
   leadCallbackAt: ["Call back at (your time)", "回呼时间（您的时间）"],
   leadCallbackLocal: ["For the customer: {time}", "客户当地时间：{time}"],
   leadForMe: ["For me", "由我回呼"],
@@ -55,7 +50,6 @@ export const campaignAgent = {
   leadLeaveMessage: ["Leave message", "播放留言"],
   leadMessagePlays: ["The message will play after the beep.", "留言将在提示音后播放。"],
   leadRecent: ["My recent results", "我最近的结果"],
-  leadCorrect: ["Correct", "更正"],
   leadSavedAs: ["Saved: {result}", "已保存：{result}"],
   leadKeyResult: ["Choose a campaign's result", "选择外呼结果"],
   leadKeyEnter: ["Save the result, or call the lead", "保存结果或呼叫名单"],

@@ -3,15 +3,13 @@
 import { App } from "antd";
 import { type ReactNode, useEffect } from "react";
 import { useLocation } from "react-router";
-import type { Change, Http, Role } from "tandem-client";
-
+import type { Http } from "tandem-client";
 import { useDesk, useFloor, useNow, useText } from "../../context";
 import { ownCall } from "../../floor";
-import { useDraft } from "../../orders/asking";
-import { refresh, useGet } from "../../query";
+import { useForm } from "../../form";
+import { useRead } from "../../read";
 import { useShown } from "../../shown";
 import { chimes } from "../../sound";
-import { WORK } from "./actions";
 import { useHandoverReason } from "./lead";
 import { chosenMatter, useReturnedItem } from "./returned";
 import {
@@ -26,20 +24,14 @@ import {
   useOpenedCallback,
 } from "./work";
 
-/** No event tells agents that a campaign has started or stopped. */
+/** Schedules begin and end without a write. */
 const EVERY_MS = 30_000;
 
 /** More than the server lists at a time. */
 const CALLS_MAX = 32;
 
-/** Supervisors are told about every agent's work, and mostly have none of their own. */
-function changesWork({ subject, what, asks_you }: Change, role: Role): boolean {
-  const hasWork = role === "agent" || Boolean(campaignWork.get().answer?.current);
-  return subject === "campaigns" && (asks_you || (what === "work" && hasWork));
-}
-
 export default function CampaignWatcher(): ReactNode {
-  useWork();
+  useCampaignWork();
   useEndOfWrapUp();
   useChime();
   const { answer } = useShown(campaignWork);
@@ -52,14 +44,13 @@ export default function CampaignWatcher(): ReactNode {
   );
 }
 
-function useWork(): void {
+function useCampaignWork(): void {
   const floor = useFloor();
   const { agents, me, offer } = floor;
-  const { role } = useDesk().person;
-  const after = (change: Change): boolean => changesWork(change, role);
   const isTalking = agents[me]?.state === "talking";
-  const { answer, error } = useGet<Http.CampaignWork>(WORK, { after, everyMs: EVERY_MS });
-  const [known = [], setKnown] = useDraft<string[]>("campaign-calls");
+  const { answer, error, again } = useRead("GET /campaigns/work", {}, { everyMs: EVERY_MS });
+  // They are kept over a reload.
+  const { value: known, set: setKnown } = useForm<string[]>({ name: "campaign-calls", saved: [] });
   const listed = [...itemsOf(answer), ...(answer?.recent ?? [])].flatMap((item) =>
     item.call && !item.is_returned ? item.call : [],
   );
@@ -81,7 +72,7 @@ function useWork(): void {
   // An agent who is connected first is already talking while the customer's phone rings.
   const phase = ownCall(floor)?.phase;
   // biome-ignore lint/correctness/useExhaustiveDependencies: Each change of the call is a reason to read again.
-  useEffect(() => void refresh(WORK), [call, isTalking, phase]);
+  useEffect(again, [call, isTalking, phase]);
 }
 
 /** A campaign's call that has its result, or needs none because nobody answered, leaves nothing to wrap up. */
@@ -123,7 +114,7 @@ function HandoverReminder({ item }: { item: Item }): ReactNode {
   useReminder({
     key: `follow-up-${item.lead.number}`,
     title: t("leadFollowUpFor", { who: leadName(item.lead) }),
-    text: useHandoverReason(item.lead),
+    text: useHandoverReason(item),
     // The agent desk shows the lead itself.
     isShown: page ? page !== "desk" : role !== "agent",
   });
@@ -170,7 +161,7 @@ function useReminder({ key, title, text, isShown }: Reminder): void {
         <a href="#/desk">{open}</a>
       </>
     );
-    notification.open({ key, title, description, role: "status", placement: "bottomLeft", duration: 0 });
+    notification.open({ key, title, description, role: "status", duration: 0 });
     return () => notification.destroy(key);
   }, [notification, key, title, text, open, isShown]);
   useEffect(() => {

@@ -2,10 +2,8 @@
 
 import { Select } from "antd";
 import type { ReactElement } from "react";
-
-import { useDesk, useFloor, useText } from "../../context";
-import { useShown } from "../../desk";
-import { nameIn } from "../../house";
+import { useFloor, useText } from "../../context";
+import { useNames } from "../../names";
 
 interface Props {
   label: string;
@@ -17,11 +15,10 @@ interface Props {
 
 export function AgentSelect({ label, agent, disabled, choose }: Props): ReactElement {
   const { t } = useText();
-  const house = useShown(useDesk().directory.house);
+  const nameOf = useNames();
   const { agents } = useFloor();
   // An agent who has left is no longer on the floor.
   const ids = new Set(["", agent ?? "", ...Object.keys(agents)]);
-  const nameOf = (id: string): string => agents[id]?.name ?? nameIn(house, id);
   return (
     <Select
       className="plan-agent"
@@ -29,7 +26,7 @@ export function AgentSelect({ label, agent, disabled, choose }: Props): ReactEle
       showSearch={{ optionFilterProp: "label" }}
       disabled={disabled}
       value={agent ?? ""}
-      options={[...ids].map((value) => ({ value, label: value ? nameOf(value) : t("planAnyAgent") }))}
+      options={[...ids].map((value) => ({ value, label: value ? nameOf("person", value) : t("planAnyAgent") }))}
       onChange={(chosen) => choose(chosen || null)}
     />
   );

@@ -1,36 +1,35 @@
 // The open callbacks of one campaign or of all, with what stands in their way. Managers move, assign and cancel them.
 
 import { App, Button, Input, Modal, Popconfirm, Spin } from "antd";
-import { type ReactElement, useId, useState } from "react";
+import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { linkTo } from "../../address";
-import { useDesk, useText } from "../../context";
-import { useShown } from "../../desk";
+import { useText } from "../../context";
 import type { Colour } from "../../frame/theme";
-import { nameIn } from "../../house";
-import { useWork } from "../../orders/asking";
+import { useNames } from "../../names";
 import { Wrong } from "../../orders/parts";
-import { usePages } from "../../paging";
 import { Mark, Sheet, Vacant, When } from "../../parts";
+import { usePagedRead } from "../../read";
 import type { Key } from "../../text";
-import { CAMPAIGNS, send } from "../api";
+import { useWrite } from "../../write";
+import { sentenceOf } from "../api";
+import { Labelled, Table } from "../parts";
 import { AgentSelect } from "./agent-select";
 
 type Callback = Http.CampaignCallback;
 
-const POLL_MS = 5_000;
+/** A callback becomes late without a write. */
+const CLOCK = { everyMs: 5_000, throttleMs: 5_000 };
 
-const HEADINGS: Key[] = ["promiseCustomer", "promiseTime", "state", "promiseAgent", "promiseActions"];
-
-function pathOf({ campaign, lead }: Callback): string {
-  return `/${campaign}/leads/${lead}`;
-}
+const HEADINGS: Key[] = ["customer", "promiseTime", "state", "promiseAgent", "actions"];
 
 export function Callbacks({ campaign }: { campaign?: number }): ReactElement {
   const { t } = useText();
-  const path = `${CAMPAIGNS}/callbacks${campaign === undefined ? "" : `?campaign=${campaign}`}`;
-  const { items, error, isFetching, more } = usePages<Callback>(path, POLL_MS);
+  const { items, error, isFetching, more } = usePagedRead(
+    "GET /campaigns/callbacks",
+    { query: { campaign: campaign ?? null } },
+    CLOCK,
+  );
   const [moving, setMoving] = useState<Callback>();
   const first = items?.[0];
   return (
@@ -40,31 +39,20 @@ export function Callbacks({ campaign }: { campaign?: number }): ReactElement {
       {items?.length === 0 && <Vacant title={t("promiseNone")} hint={t("promiseNoneHint")} />}
       {first && <p className="soft">{t("promiseHelp", { minutes: first.outlook.grace_minutes })}</p>}
       {first && (
-        <div className="wide">
-          <table className="list plan-table">
-            <thead>
-              <tr>
-                {HEADINGS.map((key) => (
-                  <th key={key}>{t(key)}</th>
-                ))}
-              </tr>
-            </thead>
-            <tbody>
-              {items?.map((callback) => (
-                <Row
-                  key={callback.lead}
-                  callback={callback}
-                  showsCampaign={campaign === undefined}
-                  move={() => setMoving(callback)}
-                />
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table title="callbacks" headings={HEADINGS}>
+          {items?.map((callback) => (
+            <Row
+              key={callback.lead}
+              callback={callback}
+              showsCampaign={campaign === undefined}
+              move={() => setMoving(callback)}
+            />
+          ))}
+        </Table>
       )}
       {more && (
         <Button disabled={isFetching} onClick={more}>
-          {t("showMoreRows")}
+          {t("showMore")}
         </Button>
       )}
       {moving && <Reschedule callback={moving} close={() => setMoving(undefined)} />}
@@ -86,13 +74,13 @@ interface RowProps {
 }
 
 function Row({ callback, showsCampaign, move }: RowProps): ReactElement {
-  const { api, directory } = useDesk();
-  const { t, language } = useText();
-  const { isBusy, error, does } = useWork();
-  const house = useShown(directory.house);
+  const { t } = useText();
+  const { run, isBusy } = useWrite();
+  const nameOf = useNames();
   const { name, phone, outlook, booked_by, is_closed } = callback;
   const [label, tone] = stateOf(callback);
   const who = name || phone;
+  const path = { campaign: callback.campaign, lead: callback.lead };
   return (
     <tr>
       <th scope="row">
@@ -102,25 +90,26 @@ function Row({ callback, showsCampaign, move }: RowProps): ReactElement {
       </th>
       <td>
         <When at={callback.promised_ms} />
-        {booked_by && <div className="soft small">{t("promiseBy", { who: nameIn(house, booked_by) })}</div>}
+        {booked_by && <div className="soft small">{t("promiseBy", { who: nameOf("person", booked_by) })}</div>}
       </td>
       <td>
         <Mark tone={tone}>{t(label)}</Mark>
-        <div className="soft small">{language === "zh" ? outlook.text_zh : outlook.text}</div>
+        <div className="soft small">{nameOf.of(sentenceOf(outlook))}</div>
         {callback.agent_has_left && outlook.due_ms && <div className="soft small">{t("promiseAgentLeftHelp")}</div>}
         {outlook.due_ms && outlook.due_ms > outlook.asked_ms ? (
           <div className="soft small">
             {t("promiseEarliest")} <When at={outlook.due_ms} />
           </div>
         ) : null}
-        <Wrong error={error} />
       </td>
       <td>
         <AgentSelect
           label={t("promiseAgentOf", { who })}
           disabled={isBusy || is_closed || outlook.rule === "held"}
           agent={callback.agent}
-          choose={(agent) => does(() => send(api, "PUT", `${pathOf(callback)}/agent`, { agent }))}
+          choose={(agent) =>
+            run((call) => call("PUT /campaigns/{campaign}/leads/{lead}/agent", { path, json: { agent } }))
+          }
         />
       </td>
       <td>
@@ -134,7 +123,7 @@ function Row({ callback, showsCampaign, move }: RowProps): ReactElement {
             okText={t("promiseCancel")}
             cancelText={t("promiseKeep")}
             okButtonProps={{ danger: true }}
-            onConfirm={() => does(() => send(api, "DELETE", `${pathOf(callback)}/callback`))}
+            onConfirm={() => run((call) => call("DELETE /campaigns/{campaign}/leads/{lead}/callback", { path }))}
           >
             <Button size="small" disabled={isBusy} aria-label={`${t("promiseCancel")} ${who}`}>
               {t("promiseCancel")}
@@ -147,40 +136,38 @@ function Row({ callback, showsCampaign, move }: RowProps): ReactElement {
 }
 
 function Reschedule({ callback, close }: { callback: Callback; close: () => void }): ReactElement {
-  const { api } = useDesk();
-  const { t, language } = useText();
+  const { t } = useText();
+  const nameOf = useNames();
   const { message } = App.useApp();
-  const { isBusy, error, does } = useWork();
+  const { run, isBusy, error } = useWrite({ isInline: true });
   const [time, setTime] = useState("");
-  const id = useId();
-  const save = async (): Promise<void> => {
-    const at_ms = new Date(time).getTime();
-    const { due_ms, text, text_zh } = await send<Http.CallbackBooking>(api, "PUT", `${pathOf(callback)}/callback`, {
-      at_ms,
+  const save = (): Promise<boolean> =>
+    run(async (call) => {
+      const [path, json] = [{ campaign: callback.campaign, lead: callback.lead }, { at_ms: new Date(time).getTime() }];
+      const booked = await call("PUT /campaigns/{campaign}/leads/{lead}/callback", { path, json });
+      if (booked.due_ms && booked.due_ms !== json.at_ms)
+        void message.warning(`${nameOf.of(sentenceOf(booked))} ${t("promiseMoved")}`, 8);
+      close();
     });
-    if (due_ms && due_ms !== at_ms)
-      void message.warning(`${language === "zh" ? text_zh : text} ${t("promiseMoved")}`, 8);
-    close();
-  };
   return (
     <Modal
       open
       title={t("promiseMove") + t("colon") + (callback.name || callback.phone)}
       okText={t("promiseMove")}
       okButtonProps={{ disabled: !time || isBusy }}
-      onOk={() => does(save)}
+      onOk={save}
       onCancel={close}
     >
       <div className="stack">
-        <label htmlFor={id}>{t("promiseNewTime")}</label>
-        <Input
-          id={id}
-          type="datetime-local"
-          max="2999-12-31T23:59"
-          value={time}
-          onChange={({ target }) => setTime(target.value)}
-          onPressEnter={() => time && does(save)}
-        />
+        <Labelled label={t("promiseNewTime")}>
+          <Input
+            type="datetime-local"
+            max="2999-12-31T23:59"
+            value={time}
+            onChange={({ target }) => setTime(target.value)}
+            onPressEnter={() => time && save()}
+          />
+        </Labelled>
         <Wrong error={error} />
       </div>
     </Modal>

@@ -1,15 +1,15 @@
 // The running campaigns on the live floor: why each dials or does not, its calls now, and its day so far.
 
 import type { ReactNode } from "react";
-import type { Change, Http } from "tandem-client";
-
+import type { Http } from "tandem-client";
 import { linkTo } from "../../address";
 import { useText } from "../../context";
 import { Mark, Sheet } from "../../parts";
-import { useGet } from "../../query";
+import { useRead } from "../../read";
 import { written } from "../../reports/table";
 import type { Key } from "../../text";
-import { CAMPAIGNS, POLL_MS } from "../api";
+import { POLLED } from "../api";
+import { Table } from "../parts";
 import { Why } from "../planner/status";
 import { FIGURES } from "../results/measures";
 
@@ -25,39 +25,27 @@ const COLUMNS: [Key, (campaign: Live) => number][] = [
   ["resultsSold", ({ today }) => today.sold],
 ];
 
-function startsOrStops({ subject, what }: Change): boolean {
-  return subject === "campaigns" && what === "changed";
-}
+const TITLES: Key[] = [...COLUMNS.map(([title]) => title), "floorRateAndLimit"];
 
 /** With a queue, only its campaigns. */
 export function RunningCampaigns({ queue }: { queue: string | undefined }): ReactNode {
   const { t } = useText();
-  const { answer, error } = useGet<{ items: Live[] }>(`${CAMPAIGNS}/live`, { after: startsOrStops, everyMs: POLL_MS });
+  const { answer, error } = useRead("GET /campaigns/live", {}, POLLED);
   const campaigns = answer?.items.filter((campaign) => !queue || campaign.queue === queue) ?? [];
   if (campaigns.length === 0) return null;
   return (
     <Sheet data-testid="running-campaigns">
       {error && <div role="alert">{t("floorCampaignsFailed", { error })}</div>}
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: A region that scrolls has to be reachable by keyboard. */}
-      <section className="wide running-campaigns" tabIndex={0} aria-label={t("floorCampaigns")}>
-        <table className="list">
-          <thead>
-            <tr>
-              <th>{t("floorCampaigns")}</th>
-              {[...COLUMNS.map(([title]) => title), "floorRateAndLimit" as const].map((title) => (
-                <th key={title} className="number">
-                  {t(title)}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {campaigns.map((campaign) => (
-              <Row key={campaign.number} campaign={campaign} />
-            ))}
-          </tbody>
-        </table>
-      </section>
+      <Table
+        title="floorCampaigns"
+        className="running-campaigns"
+        headings={["floorCampaigns", ...TITLES]}
+        figures={TITLES}
+      >
+        {campaigns.map((campaign) => (
+          <Row key={campaign.number} campaign={campaign} />
+        ))}
+      </Table>
     </Sheet>
   );
 }

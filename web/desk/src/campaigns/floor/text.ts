@@ -4,7 +4,6 @@ export const campaignFloor = {
   floorCampaigns: ["Running campaigns", "运行中的外呼活动"],
   floorLeadsWaiting: ["Leads waiting", "待呼名单"],
   floorForAgents: ["Need an agent", "待人工回访"],
-  callbacksTab: ["Callbacks", "预约回呼"],
   floorCallbacksLate: ["Late callbacks", "逾期回呼"],
   floorAttemptsToday: ["Attempts today", "今日呼叫次数"],
   floorRateAndLimit: ["Abandon rate / limit", "呼损率 / 上限"],

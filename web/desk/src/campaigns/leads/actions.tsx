@@ -3,14 +3,12 @@
 import { Button, Checkbox, Input, Select } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { useText } from "../../context";
 import { Wrong } from "../../orders/parts";
-import { useGet } from "../../query";
-import type { Page } from "../../records";
-import { CAMPAIGNS, type Campaign, useCampaign } from "../api";
+import { useRead } from "../../read";
+import { type Campaign, useCampaign } from "../api";
+import { Labelled } from "../parts";
 import { ACTIONS, ChangeDialog } from "./change-dialog";
-import { Labelled } from "./labelled";
 
 const HELP = { reset: "leadsResetHelp", move: "leadsMoveHelp", remove: "leadsRemoveHelp" } as const;
 
@@ -50,7 +48,7 @@ export function LeadActions({
       {change && (
         <ChangeDialog
           action={change.action}
-          path={`/${number}/lead-changes`}
+          campaign={number}
           change={change}
           close={(report) => {
             setChange(undefined);
@@ -83,7 +81,7 @@ function Destination({
 }): ReactElement {
   const { t } = useText();
   const { campaign } = to;
-  const { answer, error } = useGet<Page<Http.CampaignSummary>>(`${CAMPAIGNS}?limit=1000`);
+  const { answer, error } = useRead("GET /campaigns", { query: { limit: 1_000 } });
   const campaigns = answer?.items.filter(({ number, state }) => state !== "finished" || number === campaign) ?? [];
   const lists = [{ number: 0, name: t("leadsNewList") }, ...(useCampaign(campaign).answer?.lists ?? [])];
   const option = ({ number, name }: { number: number; name: string }): { value: number; label: string } => ({
@@ -100,7 +98,7 @@ function Destination({
           onChange={(campaign) => onChange({ campaign, name: to.name ?? "" })}
         />
       </Labelled>
-      <Labelled label={t("resultsList")}>
+      <Labelled label={t("list")}>
         <Select
           value={to.list ?? 0}
           options={lists.map(option)}
@@ -108,7 +106,7 @@ function Destination({
         />
       </Labelled>
       {!to.list && (
-        <Labelled label={t("leadsListName")}>
+        <Labelled label={t("listName")}>
           <Input
             required
             maxLength={100}

@@ -1,27 +1,30 @@
 // A change to many leads: its preview, its progress and its report.
 
-import { useQuery } from "@tanstack/react-query";
 import { Button, Modal, Spin } from "antd";
 import { type ReactElement, type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { Refused } from "../../api";
 import { useDesk, useText } from "../../context";
 import { follow, type Job } from "../../jobs/follow";
 import { JobProgress } from "../../jobs/progress";
-import { newId, useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
-import { refresh } from "../../query";
-import { CAMPAIGNS } from "../api";
+import { useRead } from "../../read";
+import type { Call } from "../../routes";
+import { useWrite } from "../../write";
 import { ChangeReport } from "./report";
 
-const WITHIN_MS = 120_000;
+const TIMEOUT_MS = 120_000;
+
+const CHANGE = "POST /campaigns/{campaign}/lead-changes";
+const REMOVAL = "POST /campaigns/{campaign}/lists/{list}/removal";
 
 export const ACTIONS = { reset: "leadsReset", move: "leadsMove", remove: "remove" } as const;
 
 interface Props {
   action: Http.LeadAction;
-  path: string;
+  campaign: number;
+  /** The list that is removed. */
+  list?: number;
   /** None for the removal of a list, which also applies to an empty one. */
   change?: Http.LeadChange;
   /** Gets the report, if the change has ended. */
@@ -29,36 +32,33 @@ interface Props {
   children: ReactNode;
 }
 
-export function ChangeDialog({ action, path, change, close, children }: Props): ReactElement {
+export function ChangeDialog({ action, campaign, list = 0, change, close, children }: Props): ReactElement {
   const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const { run, isBusy, error } = useWrite({ isInline: true });
   const [job, setJob] = useState<Job>();
   const [report, setReport] = useState<Http.LeadChangeReport>();
-  const ask = <T,>(query: string): Promise<T> =>
-    api.ask<T>(`${CAMPAIGNS}${path}?${query}`, { method: "POST", json: change, within: WITHIN_MS });
-  const preview = useQuery({
-    // A new list's name does not affect the preview.
-    queryKey: ["lead-change", path, { ...change, to: [change?.to?.campaign, change?.to?.list] }],
-    queryFn: () => ask<Http.LeadChangeReport>("dry_run=true"),
-  });
-  const canStart =
-    preview.data && (!change || preview.data.changed + preview.data.unchecked > 0) && change?.to?.name !== "";
+  // A new list's name does not affect the preview, which may read a million leads.
+  const json = change?.to?.name ? { ...change, to: { ...change.to, name: "" } } : change;
+  const [path, query, options] = [{ campaign, list }, { dry_run: true }, { timeoutMs: TIMEOUT_MS, isFrozen: true }];
+  const ofChange = useRead(CHANGE, json && { path, query, json }, options);
+  const ofRemoval = useRead(REMOVAL, json ? undefined : { path, query }, options);
+  const answer = ofChange.answer ?? ofRemoval.answer;
+  const preview = answer && "changed" in answer ? answer : undefined;
+  const unread = ofChange.error ?? ofRemoval.error;
+  const canStart = preview && (!change || preview.changed + preview.unchecked > 0) && change?.to?.name !== "";
 
-  async function run(): Promise<void> {
-    const ended = await follow(api, await ask<Job>(`background=true&command=${newId()}`), setJob).finally(() =>
-      setJob(undefined),
-    );
+  async function start(call: Call): Promise<void> {
+    const input = { path, query: { background: true } };
+    const started = await (change ? call(CHANGE, { ...input, json: change }, options) : call(REMOVAL, input, options));
+    const ended = await follow(api, started as Job, setJob).finally(() => setJob(undefined));
     if (ended.state !== "done") throw ended.error ? new Refused(ended.error) : new Error(t("leadsStopped"));
     setReport(ended.result as Http.LeadChangeReport);
   }
-  function leave(): void {
-    close(report);
-    void refresh(CAMPAIGNS);
-  }
+  const leave = (): void => close(report);
   const footer = report ? (
     <Button autoFocus type="primary" onClick={leave}>
-      {t("leadsDone")}
+      {t("done")}
     </Button>
   ) : (
     <>
@@ -68,7 +68,7 @@ export function ChangeDialog({ action, path, change, close, children }: Props): 
         danger={action === "remove"}
         disabled={!canStart}
         loading={isBusy}
-        onClick={() => does(run)}
+        onClick={() => run(start)}
       >
         {t(ACTIONS[action])}
       </Button>
@@ -84,10 +84,10 @@ export function ChangeDialog({ action, path, change, close, children }: Props): 
         ) : (
           <>
             {children}
-            {preview.data ? <ChangeReport isPreview report={preview.data} /> : !preview.error && <Spin />}
+            {preview ? <ChangeReport isPreview report={preview} /> : !unread && <Spin />}
           </>
         )}
-        <Wrong error={error ?? preview.error ?? undefined} />
+        <Wrong error={error ?? unread} />
       </div>
     </Modal>
   );

@@ -3,22 +3,16 @@
 import "../texts";
 
 import type { ReactElement } from "react";
-import type { Http } from "tandem-client";
-
 import { linkTo } from "../../address";
 import { useText } from "../../context";
 import { Wrong } from "../../orders/parts";
 import { Sheet } from "../../parts";
-import { useGet } from "../../query";
-import type { Page } from "../../records";
-import { CAMPAIGNS } from "../api";
+import { useRead } from "../../read";
 import { StateMark } from "./state";
 
 export function CustomerLeads({ id }: { id: string }): ReactElement | null {
   const { t } = useText();
-  const { answer, error } = useGet<Page<Http.CustomerLead>>(
-    `${CAMPAIGNS}/customer-leads?customer=${encodeURIComponent(id)}`,
-  );
+  const { answer, error } = useRead("GET /campaigns/customer-leads", { query: { customer: id } });
   if (!answer?.items.length && !error) return null;
   return (
     <Sheet title={t("planCampaigns")} data-testid="customer-leads">

@@ -1,6 +1,6 @@
 // The filters of the Leads tab. They are kept in the address.
 
-import { AutoComplete, Input, Select } from "antd";
+import { AutoComplete, Button, Input, Select } from "antd";
 import { type ComponentProps, type ReactElement, useEffect, useRef, useState } from "react";
 import type { Http } from "tandem-client";
 
@@ -8,10 +8,10 @@ import { type Filters, useFilters } from "../../address";
 import { useText } from "../../context";
 import type { Key } from "../../text";
 import type { Campaign } from "../api";
+import { Labelled } from "../parts";
 import { useOutcomes } from "../planner/handover";
 import { LEAD_STATES } from "../planner/progress";
 import { resultChoices } from "../results/retired";
-import { Labelled } from "./labelled";
 
 /** Each change may read a million leads, so typing waits for a pause. */
 const TYPING_MS = 400;
@@ -50,6 +50,9 @@ export function LeadFilters({ campaign, columns }: { campaign: Campaign; columns
   const { t } = useText();
   const [filters, setFilters] = useFilters();
   const [column, setColumn] = useTyped("column");
+  // The rarer filters would push the leads off the screen.
+  const [isExpanded, setExpanded] = useState(false);
+  if (!isExpanded && ["min", "max", "from", "to", "column"].some((name) => filters[name])) setExpanded(true);
   const choices: [string, Key, { value: string; label: string }[]][] = [
     ["state", "state", Object.entries(LEAD_STATES).map(([value, [label]]) => ({ value, label: t(label) }))],
     ["outcome", "leadsOutcome", useOutcomes()],
@@ -58,7 +61,7 @@ export function LeadFilters({ campaign, columns }: { campaign: Campaign; columns
   return (
     <div className="plan-fields plan-filters">
       <Typed name="q" label="planFindLead" type="search" />
-      <Labelled label={t("resultsList")}>
+      <Labelled label={t("list")}>
         <Select
           value={filters["list"] ?? ""}
           options={[
@@ -80,14 +83,22 @@ export function LeadFilters({ campaign, columns }: { campaign: Campaign; columns
           />
         </Labelled>
       ))}
-      <Typed name="min" label="leadsAttemptsMin" type="number" min={0} />
-      <Typed name="max" label="leadsAttemptsMax" type="number" min={0} />
-      <Typed name="from" label="leadsCalledFrom" type="date" max="9999-12-31" />
-      <Typed name="to" label="leadsCalledTo" type="date" max="9999-12-31" />
-      <Labelled label={t("leadsColumn")}>
-        <AutoComplete value={column} options={columns.map((value) => ({ value }))} onChange={setColumn} />
-      </Labelled>
-      {column && <Typed name="value" label="leadsValue" placeholder={t("leadsEmpty")} />}
+      {isExpanded ? (
+        <>
+          <Typed name="min" label="leadsAttemptsMin" type="number" min={0} />
+          <Typed name="max" label="leadsAttemptsMax" type="number" min={0} />
+          <Typed name="from" label="leadsCalledFrom" type="date" max="9999-12-31" />
+          <Typed name="to" label="leadsCalledTo" type="date" max="9999-12-31" />
+          <Labelled label={t("column")}>
+            <AutoComplete value={column} options={columns.map((value) => ({ value }))} onChange={setColumn} />
+          </Labelled>
+          {column && <Typed name="value" label="leadsValue" placeholder={t("empty")} />}
+        </>
+      ) : (
+        <Button type="link" onClick={() => setExpanded(true)}>
+          {t("moreFilters")}
+        </Button>
+      )}
     </div>
   );
 }

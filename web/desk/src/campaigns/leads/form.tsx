@@ -3,22 +3,28 @@
 import { Button, Input, Modal } from "antd";
 import { type ReactElement, useId } from "react";
 import type { Http } from "tandem-client";
-
-import { useDesk, useText } from "../../context";
-import { useWork } from "../../orders/asking";
-import { Wrong } from "../../orders/parts";
-import { send } from "../api";
-import { Labelled } from "./labelled";
+import { useText } from "../../context";
+import { FormNotice, useForm } from "../../form";
+import { pathOf } from "../api";
+import { Labelled } from "../parts";
 
 /** Keeps the inputs of a lead's columns apart from the others. */
 const COLUMN = "column:";
 
-function bodyOf(form: FormData): Http.LeadBody {
-  const text = (name: string): string => String(form.get(name)).trim();
-  const columns = [...form.keys()].filter((name) => name.startsWith(COLUMN));
+/** The text of each input, by its name. */
+type Typed = Record<string, string>;
+
+function typedOf({ name, phones, reference, zones, consent, fields }: Http.CampaignLead): Typed {
+  const columns = Object.fromEntries(Object.entries(fields).map(([column, value]) => [COLUMN + column, value]));
+  return { name, phones: phones.join(", "), reference: reference ?? "", zones, consent: consent ?? "", ...columns };
+}
+
+function bodyOf(typed: Typed): Http.LeadBody {
+  const text = (name: string): string => typed[name]?.trim() ?? "";
+  const columns = Object.keys(typed).filter((name) => name.startsWith(COLUMN));
   const fields = [...columns.map((name) => [name.slice(COLUMN.length), text(name)]), [text("column"), text("value")]];
   return {
-    name: text("person"),
+    name: text("name"),
     phones: text("phones")
       .split(/\s*[,;，；]\s*/)
       .filter(Boolean),
@@ -30,23 +36,31 @@ function bodyOf(form: FormData): Http.LeadBody {
 }
 
 export function LeadForm({ lead, close }: { lead: Http.CampaignLead; close: () => void }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
   const id = useId();
-  const { isBusy, error, does } = useWork();
-  const input = (name: string, label: string, value?: string | null): ReactElement => (
-    <Labelled key={name} label={label}>
-      {value?.includes("\n") ? (
-        <Input.TextArea name={name} defaultValue={value} />
-      ) : (
-        <Input name={name} defaultValue={value ?? ""} />
-      )}
-    </Labelled>
-  );
+  const saved = typedOf(lead);
+  const form = useForm({
+    name: `lead.${lead.number}`,
+    saved,
+    save: (typed, call) =>
+      call("PUT /campaigns/{campaign}/leads/{lead}", { path: pathOf(lead), json: bodyOf(typed) }).then(close),
+  });
+  function input(name: string, label: string): ReactElement {
+    const Text = saved[name]?.includes("\n") ? Input.TextArea : Input;
+    return (
+      <Labelled key={name} label={label}>
+        <Text value={form.value[name] ?? ""} onChange={({ target }) => form.change({ [name]: target.value })} />
+      </Labelled>
+    );
+  }
+  function cancel(): void {
+    form.discard();
+    close();
+  }
   const footer = (
     <>
-      <Button onClick={close}>{t("cancel")}</Button>
-      <Button type="primary" htmlType="submit" form={id} loading={isBusy}>
+      <Button onClick={cancel}>{t("cancel")}</Button>
+      <Button type="primary" htmlType="submit" form={id} loading={form.isBusy}>
         {t("keep")}
       </Button>
     </>
@@ -59,23 +73,22 @@ export function LeadForm({ lead, close }: { lead: Http.CampaignLead; close: () =
         autoComplete="off"
         onSubmit={(event) => {
           event.preventDefault();
-          const body = bodyOf(new FormData(event.currentTarget));
-          does(() => send(api, "PUT", `/${lead.campaign}/leads/${lead.number}`, body).then(close));
+          void form.submit();
         }}
       >
         <div className="plan-fields">
-          {input("person", t("name"), lead.name)}
-          {input("phones", t("leadsPhones"), lead.phones.join(", "))}
-          {input("reference", t("leadsReference"), lead.reference)}
-          {input("zones", t("leadsZones"), lead.zones)}
-          {input("consent", t("planConsent"), lead.consent)}
-          {Object.entries(lead.fields).map(([name, value]) => input(COLUMN + name, name, value))}
+          {input("name", t("name"))}
+          {input("phones", t("leadsPhones"))}
+          {input("reference", t("reference"))}
+          {input("zones", t("leadsZones"))}
+          {input("consent", t("planConsent"))}
+          {Object.keys(lead.fields).map((name) => input(COLUMN + name, name))}
         </div>
         <div className="plan-fields">
           {input("column", t("leadsNewColumn"))}
           {input("value", t("leadsNewValue"))}
         </div>
-        <Wrong error={error} />
+        <FormNotice form={form} />
       </form>
     </Modal>
   );

@@ -3,14 +3,14 @@
 import { Button, Spin } from "antd";
 import { type ReactElement, type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { linkTo } from "../../address";
 import { useText } from "../../context";
 import { Wrong } from "../../orders/parts";
 import { Sheet, When } from "../../parts";
-import { useGet } from "../../query";
+import { useRead } from "../../read";
 import type { Key } from "../../text";
-import { CAMPAIGNS, type Campaign } from "../api";
+import type { Campaign } from "../api";
+import { Facts } from "../parts";
 import { LeadCalls } from "../results/lead-calls";
 import { LeadActions } from "./actions";
 import { LeadForm } from "./form";
@@ -21,9 +21,8 @@ export function LeadPage({ campaign, number }: { campaign: Campaign; number: num
   const [isEditing, setEditing] = useState(false);
   // A lead that has just been moved or removed is not found, which is no error.
   const [isChanging, setChanging] = useState(false);
-  const { answer, error } = useGet<Http.LeadDetails>(`${CAMPAIGNS}/${campaign.number}/leads/${number}`, {
-    after: ({ subject, about }) => subject === "campaigns" && about === campaign.number,
-  });
+  const path = { campaign: campaign.number, lead: number };
+  const { answer, error } = useRead("GET /campaigns/{campaign}/leads/{lead}", { path });
   const all = `${linkTo.campaign(campaign.number)}/leads`;
 
   function onDone({ action, to }: Http.LeadChange): void {
@@ -35,7 +34,7 @@ export function LeadPage({ campaign, number }: { campaign: Campaign; number: num
       <div className="row">
         <a href={all}>{t("leadsAll")}</a>
         <Button disabled={!answer} onClick={() => setEditing(true)}>
-          {t("leadsEdit")}
+          {t("edit")}
         </Button>
         <LeadActions
           campaign={campaign}
@@ -49,7 +48,7 @@ export function LeadPage({ campaign, number }: { campaign: Campaign; number: num
       {!answer && !error && <Spin />}
       {answer && (
         <div className="columns">
-          <Facts details={answer} />
+          <Details campaign={campaign} details={answer} />
           <LeadCalls campaign={campaign.number} lead={number} />
           {isEditing && <LeadForm lead={answer.lead} close={() => setEditing(false)} />}
         </div>
@@ -58,11 +57,8 @@ export function LeadPage({ campaign, number }: { campaign: Campaign; number: num
   );
 }
 
-function Facts({
-  details: { lead, list_name, reset_ms, reason, customers },
-}: {
-  details: Http.LeadDetails;
-}): ReactElement {
+function Details({ campaign, details }: { campaign: Campaign; details: Http.LeadDetails }): ReactElement {
+  const { lead, list_name, reset_ms, reason, customers } = details;
   const { t } = useText();
   const links = customers.map(({ id, name }) => (
     <div key={id}>
@@ -72,27 +68,18 @@ function Facts({
   const facts: [Key, ReactNode][] = [
     ["customer", links.length ? links : t("leadsNoCustomer")],
     ["planPhone", lead.phones.join(", ")],
-    ["resultsList", list_name],
-    ["state", <State key="state" lead={lead} reason={reason} />],
-    ["resultsAttempts", String(lead.attempts)],
+    ["list", list_name],
+    ["state", <State key="state" campaign={campaign} lead={lead} reason={reason} />],
+    ["attempts", lead.attempts],
     ["leadsLastReset", reset_ms && <When key="reset" at={reset_ms} />],
     ["planConsent", <Consent key="consent" lead={lead} />],
-    ["leadsReference", lead.reference],
+    ["reference", lead.reference],
     ["leadsZones", lead.zones.replaceAll(",", ", ")],
   ];
-  const fact = (label: string, value: ReactNode): ReactNode =>
-    value ? (
-      <div key={label}>
-        <dt>{label}</dt>
-        <dd>{value}</dd>
-      </div>
-    ) : null;
+  const own = facts.map(([key, value]): [string, ReactNode] => [t(key), value]);
   return (
     <Sheet title={lead.name || lead.phone} data-testid="lead">
-      <dl className="plan-facts plan-notes">
-        {facts.map(([label, value]) => fact(t(label), value))}
-        {Object.entries(lead.fields).map(([name, value]) => fact(name, value))}
-      </dl>
+      <Facts className="plan-facts plan-notes" of={[...own, ...Object.entries(lead.fields)]} />
     </Sheet>
   );
 }

@@ -3,22 +3,23 @@
 import { Button, Dropdown, Input, Modal } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
-
-import { useDesk, useText } from "../../context";
-import { useWork } from "../../orders/asking";
+import { useText } from "../../context";
 import { Wrong } from "../../orders/parts";
-import { send } from "../api";
+import { useWrite } from "../../write";
+import { Labelled } from "../parts";
 import { ChangeDialog } from "./change-dialog";
-import { Labelled } from "./labelled";
 
 export function ListActions({ campaign, list }: { campaign: number; list: Http.CampaignListProgress }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const { run, isBusy, error } = useWrite({ isInline: true });
   const [name, setName] = useState<string>();
   const [isRemoving, setRemoving] = useState(false);
-  const path = `/${campaign}/lists/${list.number}`;
-  const rename = (): void => does(() => send(api, "PUT", `${path}/name`, { name }).then(() => setName(undefined)));
+  const path = { campaign, list: list.number };
+  const rename = (): Promise<boolean> =>
+    run(async (call) => {
+      await call("PUT /campaigns/{campaign}/lists/{list}/name", { path, json: { name: name ?? "" } });
+      setName(undefined);
+    });
   const items = [
     { key: "rename", label: t("leadsRename"), onClick: () => setName(list.name) },
     { key: "remove", label: t("remove"), onClick: () => setRemoving(true) },
@@ -27,7 +28,7 @@ export function ListActions({ campaign, list }: { campaign: number; list: Http.C
     <>
       <Dropdown autoFocus trigger={["click"]} menu={{ items }}>
         <Button size="small" aria-haspopup="menu" aria-label={t("leadsListActions", { name: list.name })}>
-          {t("leadsMore")}
+          {t("next")}
         </Button>
       </Dropdown>
       {name !== undefined && (
@@ -39,7 +40,7 @@ export function ListActions({ campaign, list }: { campaign: number; list: Http.C
           onOk={rename}
           onCancel={() => setName(undefined)}
         >
-          <Labelled label={t("leadsListName")}>
+          <Labelled label={t("listName")}>
             <Input
               autoFocus
               maxLength={100}
@@ -52,7 +53,7 @@ export function ListActions({ campaign, list }: { campaign: number; list: Http.C
         </Modal>
       )}
       {isRemoving && (
-        <ChangeDialog action="remove" path={`${path}/removal`} close={() => setRemoving(false)}>
+        <ChangeDialog action="remove" {...path} close={() => setRemoving(false)}>
           <b>{list.name}</b>
           <div>{t("leadsRemoveListHelp")}</div>
         </ChangeDialog>

@@ -3,15 +3,15 @@
 import { Button, Popconfirm } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
-
-import { useDesk, useText } from "../../context";
-import { useWork } from "../../orders/asking";
-import { Wrong } from "../../orders/parts";
+import { useText } from "../../context";
+import { useWords } from "../../orders/words";
 import { Mark } from "../../parts";
-import { send } from "../api";
+import { useWrite } from "../../write";
+import { AT_ONCE, type Campaign, pathOf } from "../api";
 import { AgentSelect } from "../callbacks/agent-select";
 import { useConsentText } from "../planner/consent";
 import { LEAD_STATES } from "../planner/progress";
+import { questionText } from "../results/retired";
 import { answerWords, outcomeWords } from "../timeline";
 import { Reason } from "./reason";
 
@@ -21,33 +21,36 @@ export function StateMark({ state }: { state: Http.LeadState }): ReactElement {
   return <Mark tone={tone}>{t(label)}</Mark>;
 }
 
-export function State({ lead, reason }: { lead: Http.CampaignLead; reason: Http.LeadView["reason"] }): ReactElement {
-  const { api } = useDesk();
+export function State({
+  campaign,
+  lead,
+  reason,
+}: { campaign: Campaign } & Pick<Http.LeadView, "lead" | "reason">): ReactElement {
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
-  const { campaign, number, state, due_ms } = lead;
+  const { run, isBusy } = useWrite();
+  const { state, due_ms } = lead;
   return (
     <>
       <StateMark state={state} />
       {reason && <Reason reason={reason} dueMs={due_ms} />}
-      {lead.handover && <Handover {...lead.handover} />}
+      {lead.handover && <Handover campaign={campaign} {...lead.handover} />}
       {state === "callback" && (
         <AgentSelect
           label={t("planCallbackOf", { who: lead.name || lead.phone })}
           agent={lead.agent}
           disabled={isBusy}
-          choose={(agent) => does(() => send(api, "PUT", `/${campaign}/leads/${number}/agent`, { agent }))}
+          choose={(agent) =>
+            run((call) => call("PUT /campaigns/{campaign}/leads/{lead}/agent", { path: pathOf(lead), json: { agent } }))
+          }
         />
       )}
-      <Wrong error={error} />
     </>
   );
 }
 
 export function Consent({ lead }: { lead: Http.CampaignLead }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
-  const { isBusy, error, does } = useWork();
+  const { run, isBusy } = useWrite();
   const consentText = useConsentText();
   const who = lead.name || lead.phone;
   return (
@@ -59,21 +62,24 @@ export function Consent({ lead }: { lead: Http.CampaignLead }): ReactElement {
           description={t("planWithdrawHelp")}
           okText={t("planWithdraw")}
           okButtonProps={{ danger: true }}
-          onConfirm={() => does(() => send(api, "DELETE", `/${lead.campaign}/leads/${lead.number}/consent`))}
+          onConfirm={() =>
+            run((call) => call("DELETE /campaigns/{campaign}/leads/{lead}/consent", { path: pathOf(lead) }, AT_ONCE))
+          }
         >
           <Button size="small" disabled={isBusy} aria-label={`${t("planWithdraw")} ${who}`}>
             {t("planWithdraw")}
           </Button>
         </Popconfirm>
       )}
-      <Wrong error={error} />
     </div>
   );
 }
 
 /** Why a lead went to an agent. */
-function Handover({ question, answer, outcome }: Http.LeadHandover): ReactElement {
-  const { language } = useText();
-  const cause = question ? answerWords(question, answer ?? "") : outcomeWords(outcome);
-  return <div className="soft small">{cause[language === "zh" ? 1 : 0]}</div>;
+function Handover({ campaign, question, answer, outcome }: Http.LeadHandover & { campaign: Campaign }): ReactElement {
+  const { say } = useWords();
+  const cause = question
+    ? answerWords(question, answer ?? "", questionText(campaign, question))
+    : outcomeWords(outcome);
+  return <div className="soft small">{say(cause)}</div>;
 }

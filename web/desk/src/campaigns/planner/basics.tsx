@@ -2,21 +2,19 @@
 
 import { Alert, Radio, Select } from "antd";
 import { type ReactElement, useId } from "react";
-import type { Http } from "tandem-client";
-
-import { useDesk, useFloor, useText } from "../../context";
+import { useDesk, useText } from "../../context";
+import { useNames } from "../../names";
 import { Wrong } from "../../orders/parts";
-import { useGet } from "../../query";
+import { useRead } from "../../read";
 import { roleIn } from "../../rights";
 import type { Key } from "../../text";
-import { CAMPAIGNS, useChoices } from "../api";
 import { usePurposes } from "../rules/purposes";
-import { Field, Group, Rows, Section, useForm } from "./inputs";
+import { Field, Group, Rows, Section, useSettings } from "./inputs";
 import { MODES } from "./status";
 
 export function ModeField(): ReactElement {
   const { t } = useText();
-  const { values, change } = useForm();
+  const { values, change } = useSettings();
   const options = Object.entries(MODES).map(([value, [name, help]]) => ({
     value,
     label: (
@@ -38,19 +36,22 @@ export function ModeField(): ReactElement {
 }
 
 export function QueueField(): ReactElement {
-  const { queues } = useFloor();
-  const options = useChoices().answer?.queues.map((value) => ({ value, label: queues[value]?.name || value }));
+  const nameOf = useNames();
+  const options = useRead("GET /campaigns/choices", {}).answer?.queues.map((value) => ({
+    value,
+    label: nameOf("queue", value),
+  }));
   return <Field at="queue" options={options} empty={null} />;
 }
 
 export function CallerIdField(): ReactElement {
   const { t } = useText();
-  const options = useChoices().answer?.caller_ids.map((value) => ({ value, label: value }));
+  const options = useRead("GET /campaigns/choices", {}).answer?.caller_ids.map((value) => ({ value, label: value }));
   return <Field at="caller_id" options={options} empty="" placeholder={t("planFirstTrunk")} />;
 }
 
 export function RegionalCallerIds(): ReactElement {
-  const options = useChoices().answer?.caller_ids.map((value) => ({ value, label: value }));
+  const options = useRead("GET /campaigns/choices", {}).answer?.caller_ids.map((value) => ({ value, label: value }));
   return (
     <Section at="caller_ids">
       <Rows
@@ -67,7 +68,7 @@ export function RegionalCallerIds(): ReactElement {
 /** The purpose, and the organisation in the modes that speak it. */
 export function IdentityFields(): ReactElement {
   const { t } = useText();
-  const { mode, flow, organisation } = useForm().values;
+  const { mode, flow, organisation } = useSettings().values;
   const purposes = usePurposes();
   const speaks = mode === "power" || mode === "predictive" || (mode === "agentless" && !flow);
   return (
@@ -84,7 +85,7 @@ export function IdentityFields(): ReactElement {
 /** Says beforehand what the configuration lacks for any campaign to dial. */
 export function Prerequisites(): ReactElement {
   const { t } = useText();
-  const { answer, error } = useChoices();
+  const { answer, error } = useRead("GET /campaigns/choices", {});
   const isAdministrator = roleIn(useDesk().person, "campaigns") === "administrator";
   const lacking = (text: Key, section: string): ReactElement => {
     const remedy = isAdministrator ? <a href={`#/admin/${section}`}>{t("adminArea")}</a> : t("planAskAdministrator");
@@ -103,8 +104,8 @@ export function Prerequisites(): ReactElement {
 export function RuleSetField(): ReactElement {
   const { t } = useText();
   const id = useId();
-  const { values, change } = useForm();
-  const { answer, error } = useGet<Http.CallingRuleSets>(`${CAMPAIGNS}/rule-sets`);
+  const { values, change } = useSettings();
+  const { answer, error } = useRead("GET /campaigns/rule-sets", {});
   const sets = Object.values(answer?.items ?? {});
   const { rules } = values;
   return (

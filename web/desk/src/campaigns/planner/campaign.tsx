@@ -1,16 +1,16 @@
 // One campaign: its state and the reason for it above every tab, and the overview.
 
 import { Button, Spin } from "antd";
-import { lazy, type ReactElement, type ReactNode } from "react";
-
+import { lazy, type MouseEvent, type ReactElement, type ReactNode } from "react";
 import { linkTo } from "../../address";
 import { useDesk, useText } from "../../context";
-import { useShown } from "../../desk";
-import { nameIn } from "../../house";
+import { useNames } from "../../names";
 import { Wrong } from "../../orders/parts";
 import { Head, Sheet, Vacant, When } from "../../parts";
 import type { Key } from "../../text";
+import { useWrite } from "../../write";
 import { type Campaign, useCampaign } from "../api";
+import { Facts } from "../parts";
 import { OpenConsentQuestions } from "./consent";
 import { Setup } from "./create";
 import { Editor } from "./editor";
@@ -28,6 +28,8 @@ const Compliance = lazy(async () => ({ default: (await import("../results/compli
 
 export function CampaignPage({ number, tab }: { number: number; tab: string }): ReactElement {
   const { t } = useText();
+  const { api } = useDesk();
+  const { run } = useWrite();
   const { answer: campaign, error } = useCampaign(number);
   if (!campaign) {
     return error ? (
@@ -41,20 +43,28 @@ export function CampaignPage({ number, tab }: { number: number; tab: string }): 
   if (tab === "setup") return <Setup campaign={campaign} />;
   const { settings, state, status } = campaign;
   const tabs: Record<string, Key> = {
-    "": "planOverview",
+    "": "start",
     lists: "planLists",
     leads: "leadsTab",
-    callbacks: "callbacksTab",
+    callbacks: "callbacks",
     settings: "planSettings",
     ...((settings.mode === "agentless" || tab === "questions") && { questions: "planQuestionnaire" }),
     results: "resultsTitle",
     compliance: "planCompliance",
   };
+  const copying = `${linkTo.campaign("new")}?copy=${number}`;
+  function copy(event: MouseEvent): void {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    void run(() => api.settle(`/campaigns/${number}`).then(() => location.assign(copying)));
+  }
   return (
     <div className="plan">
       <a href="#/campaigns">{t("planAll")}</a>
       <Head title={settings.name}>
-        <Button href={`${linkTo.campaign("new")}?copy=${number}`}>{t("copy")}</Button>
+        <Button href={copying} onClick={copy}>
+          {t("copy")}
+        </Button>
         <StageButtons campaign={campaign} name={settings.name} />
       </Head>
       <div className="plan-status" role="status">
@@ -91,20 +101,19 @@ function Tab({ campaign, tab }: { campaign: Campaign; tab: string }): ReactEleme
 
 function Overview({ campaign }: { campaign: Campaign }): ReactElement {
   const { t } = useText();
-  const { directory, floor } = useDesk();
-  const house = useShown(directory.house);
+  const nameOf = useNames();
   const { number, settings, lists, state, approved_by, approved_ms } = campaign;
   const { mode, queue, caller_id, rules, from_ms, until_ms } = settings;
   const leads = leadsOf(lists);
   const facts: [Key, ReactNode][] = [
     ["planMode", t(MODES[mode][0]) + t("colon") + t(MODES[mode][1])],
-    ["queue", queue && (floor.get().queues[queue]?.name || queue)],
+    ["queue", queue && nameOf("queue", queue)],
     ["planCallerId", caller_id || t("planFirstTrunk")],
     ["planRuleSet", rules.as_of ? `${rules.name} (${rules.as_of})` : t("planDefaultRules")],
     ["planZone", settings.time_zone],
     ["planFrom", from_ms && <When key="from" at={from_ms} />],
     ["planTo", until_ms && <When key="until" at={until_ms} />],
-    ["planApprovedBy", approved_by && nameIn(house, approved_by)],
+    ["planApprovedBy", approved_by && nameOf("person", approved_by)],
     ["planApprovedAt", approved_ms && <When key="approved" at={approved_ms} />],
   ];
   return (
@@ -125,16 +134,7 @@ function Overview({ campaign }: { campaign: Campaign }): ReactElement {
         )}
       </Sheet>
       <Sheet title={t("planSettings")}>
-        <dl className="plan-facts">
-          {facts
-            .filter(([, value]) => value)
-            .map(([label, value]) => (
-              <div key={label}>
-                <dt>{t(label)}</dt>
-                <dd>{value}</dd>
-              </div>
-            ))}
-        </dl>
+        <Facts className="plan-facts" of={facts.map(([key, value]) => [t(key), value])} />
       </Sheet>
     </div>
   );

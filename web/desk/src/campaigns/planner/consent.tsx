@@ -3,14 +3,13 @@
 import { Alert, Radio } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
-
 import { linkTo } from "../../address";
-import { useDesk, useText } from "../../context";
-import { useWork } from "../../orders/asking";
+import { useText } from "../../context";
 import { Wrong } from "../../orders/parts";
 import { Sheet } from "../../parts";
-import { type Fetched, useGet } from "../../query";
-import { CAMPAIGNS, send } from "../api";
+import { useRead } from "../../read";
+import { useWrite } from "../../write";
+import { Table } from "../parts";
 
 interface Props {
   campaign: number;
@@ -32,59 +31,47 @@ export function useConsentText(): (value: string | null | undefined) => string {
 }
 
 export function ConsentValues({ campaign, values = [], onDecided }: Props): ReactElement | null {
-  const { api } = useDesk();
   const { t } = useText();
   const consentText = useConsentText();
-  const { isBusy, error, does } = useWork();
+  const { run, isBusy, error } = useWrite({ isInline: true });
   if (values.length === 0) return null;
-  const decide = (json: Http.ConsentDecision): void =>
-    does(() => send(api, "PUT", `/${campaign}/consent-values`, json).then(onDecided));
+  const decide = (json: Http.ConsentDecision): Promise<boolean> =>
+    run((call) => call("PUT /campaigns/{campaign}/consent-values", { path: { campaign }, json }).then(onDecided));
   const label = (value: string): string => (value === "*" ? t("planConsentOthers") : consentText(value));
   return (
     <Sheet title={t("planConsentAsk")} data-testid="consent-values">
       <div className="soft">{t("planConsentAskHelp")}</div>
-      <table className="list">
-        <thead>
-          <tr>
-            <th>{t("planConsent")}</th>
-            <th>{t("planLeads")}</th>
-            <th>{t("planConsentMeaning")}</th>
+      <Table title="planConsentAsk" headings={["planConsent", "planLeads", "meaning"]}>
+        {values.map(({ value, leads, is_consent }) => (
+          <tr key={value}>
+            <th scope="row">{label(value)}</th>
+            <td>{leads}</td>
+            <td>
+              <Radio.Group
+                aria-label={label(value)}
+                disabled={isBusy}
+                value={is_consent}
+                onChange={(event) => decide({ value, is_consent: event.target.value })}
+              >
+                <Radio value={true}>{t(isFlag(value) ? "planFlagAllows" : "planConsentYes")}</Radio>
+                <Radio value={false}>{t("planConsentNo")}</Radio>
+              </Radio.Group>
+            </td>
           </tr>
-        </thead>
-        <tbody>
-          {values.map(({ value, leads, is_consent }) => (
-            <tr key={value}>
-              <th scope="row">{label(value)}</th>
-              <td>{leads}</td>
-              <td>
-                <Radio.Group
-                  aria-label={label(value)}
-                  disabled={isBusy}
-                  value={is_consent}
-                  onChange={(event) => decide({ value, is_consent: event.target.value })}
-                >
-                  <Radio value={true}>{t(isFlag(value) ? "planFlagAllows" : "planConsentYes")}</Radio>
-                  <Radio value={false}>{t("planConsentNo")}</Radio>
-                </Radio.Group>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+        ))}
+      </Table>
       <Wrong error={error} />
     </Sheet>
   );
 }
 
-/** The node reads every open lead for this, so it is not polled. */
-function useConsentValues(campaign: number): Fetched<{ items: Http.ConsentValue[] }> {
-  return useGet(`${CAMPAIGNS}/${campaign}/consent-values`);
-}
+/** The node reads every open lead for this, and a running campaign changes all the time. */
+const SELDOM = { throttleMs: 30_000 };
 
 /** Counts questions and not leads, because one lead may raise several. */
 export function OpenConsentQuestions({ campaign }: { campaign: number }): ReactElement | null {
   const { t } = useText();
-  const { answer, error } = useConsentValues(campaign);
+  const { answer, error } = useRead("GET /campaigns/{campaign}/consent-values", { path: { campaign } }, SELDOM);
   if (error) return <Alert type="error" showIcon title={error} />;
   const count = answer?.items.filter(({ is_consent }) => typeof is_consent !== "boolean").length ?? 0;
   if (count === 0) return null;
@@ -97,7 +84,7 @@ export function OpenConsentQuestions({ campaign }: { campaign: number }): ReactE
 }
 
 export function LoadedConsentValues({ campaign }: { campaign: number }): ReactElement {
-  const { answer, error } = useConsentValues(campaign);
+  const { answer, error } = useRead("GET /campaigns/{campaign}/consent-values", { path: { campaign } }, SELDOM);
   if (error) return <Alert type="error" showIcon title={error} />;
   return <ConsentValues campaign={campaign} values={answer?.items} />;
 }

@@ -1,24 +1,25 @@
 // A new campaign in three steps: its basics, its spreadsheet, and the start.
 
 import { Alert, Button, Spin, Steps } from "antd";
-import { type ReactElement, useState } from "react";
-
+import type { ReactElement } from "react";
 import { linkTo, useFilters, useNavigateIfShown } from "../../address";
-import { useDesk, useText } from "../../context";
+import { useText } from "../../context";
 import { AddSourceList } from "../../follow-up";
-import { newId, useDraft, useWork } from "../../orders/asking";
+import { FormNotice, useForm } from "../../form";
 import { Wrong } from "../../orders/parts";
 import { Head, Sheet } from "../../parts";
-import { type Campaign, type Settings, send, start, useCampaign, useChoices } from "../api";
+import { useRead } from "../../read";
+import { useWrite } from "../../write";
+import { type Campaign, type Settings, useCampaign } from "../api";
 import { CallerIdField, IdentityFields, ModeField, Prerequisites, QueueField, RuleSetField } from "./basics";
-import { withValue } from "./fields";
-import { type Fault, Field, FormContext, faultOf, useFocus } from "./inputs";
+import { Field, FormContext, useFields } from "./inputs";
 import { ZONES } from "./settings";
+import { useAdvance } from "./status";
 import { ListUpload } from "./upload";
 
 function Progress({ current }: { current: number }): ReactElement {
   const { t } = useText();
-  const items = (["planStepBasics", "planStepList", "planStart"] as const).map((key) => ({ title: t(key) }));
+  const items = (["planStepBasics", "list", "planStart"] as const).map((key) => ({ title: t(key) }));
   return <Steps size="small" responsive={false} current={current} items={items} />;
 }
 
@@ -27,7 +28,7 @@ export function NewCampaign(): ReactElement {
   const { t, language } = useText();
   const [{ copy }] = useFilters();
   const { answer: original, error } = useCampaign(copy ? Number(copy) : undefined);
-  const { queues = [], time_zone } = useChoices().answer ?? {};
+  const { queues = [], time_zone } = useRead("GET /campaigns/choices", {}).answer ?? {};
   const blank: Partial<Settings> = original
     ? { ...original.settings, name: t("planCopyOf", { name: original.settings.name }), from_ms: null, until_ms: null }
     : {
@@ -49,40 +50,27 @@ export function NewCampaign(): ReactElement {
 }
 
 function Basics({ name, blank }: { name: string; blank: Partial<Settings> }): ReactElement {
-  const { api } = useDesk();
-  const text = useText();
-  const { t } = text;
+  const { t } = useText();
   const navigate = useNavigateIfShown();
-  const [draft, keep] = useDraft<Partial<Settings>>(name);
-  const [fault, setFault] = useState<Fault>();
-  const { isBusy, does } = useWork();
-  const values = draft ?? blank;
-  useFocus(fault);
-
-  function change(path: string, value: unknown): void {
-    keep(withValue(values, path, value));
-    setFault(undefined);
-  }
-
-  async function create(): Promise<void> {
-    try {
-      const { number } = await send<Campaign>(api, "POST", `?command=${newId()}`, values);
-      keep(undefined);
+  const form = useForm({
+    name,
+    saved: blank,
+    async save(json, call) {
+      const { number } = await call("POST /campaigns", { json });
       navigate(`/campaigns/${number}/setup`, { replace: true });
-    } catch (error) {
-      setFault(faultOf(text, values, error));
-    }
-  }
-
+    },
+  });
+  const fields = useFields(form);
+  const { values, fault } = fields;
   return (
     <form
       className="sheet stack"
       onSubmit={(event) => {
         event.preventDefault();
-        does(create);
+        void form.submit();
       }}
     >
-      <FormContext value={{ values, change, fault }}>
+      <FormContext value={fields}>
         <Field at="name" />
         <ModeField />
         <IdentityFields />
@@ -94,12 +82,12 @@ function Basics({ name, blank }: { name: string; blank: Partial<Settings> }): Re
         </div>
         <RuleSetField />
       </FormContext>
-      {fault && <Alert type="error" showIcon title={fault.text} />}
+      <FormNotice form={{ ...form, error: fault?.text }} />
       <div className="row">
-        <Button type="primary" htmlType="submit" loading={isBusy}>
+        <Button type="primary" htmlType="submit" loading={form.isBusy}>
           {t("planContinue")}
         </Button>
-        <Button href="#/campaigns" onClick={() => keep(undefined)}>
+        <Button href="#/campaigns" onClick={form.discard}>
           {t("cancel")}
         </Button>
         <span className="soft">{t("planDefaultsHelp")}</span>
@@ -110,13 +98,13 @@ function Basics({ name, blank }: { name: string; blank: Partial<Settings> }): Re
 
 /** The second and third step. The report of the list stays on the screen, with its skipped rows. */
 export function Setup({ campaign }: { campaign: Campaign }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
   const navigate = useNavigateIfShown();
-  const { isBusy, error, does } = useWork();
+  const { run, isBusy, error } = useWrite({ isInline: true });
+  const advanceTo = useAdvance(campaign);
   const { number, settings, lists } = campaign;
   const hasList = lists.some(({ state }) => state !== "loading");
-  const begin = (): void => does(() => start(api, campaign).then(() => navigate(`/campaigns/${number}`)));
+  const begin = (): void => void run(() => advanceTo("running").then(() => navigate(`/campaigns/${number}`)));
   return (
     <div className="plan stack plan-setup">
       <Head title={settings.name}>

@@ -8,19 +8,11 @@ import { useText } from "../../context";
 import { FilePreview } from "../../imports/preview";
 import { Figure, Mark, Sheet } from "../../parts";
 import type { Key } from "../../text";
-import { CAMPAIGNS } from "../api";
+import { PURPOSES } from "../rules/purposes";
 import { ChoiceOption, Chooser, Skipped, TextOption, useImport } from "./importing";
 
-const PURPOSES: Record<Http.CallPurpose | "all", Key> = {
-  all: "ruleAllCalls",
-  marketing: "ruleMarketing",
-  survey: "ruleSurvey",
-  collections: "ruleCollections",
-  service: "ruleService",
-};
-
 const COUNTS: [keyof Http.DoNotCallCounts, Key][] = [
-  ["added", "planDncNew"],
+  ["added", "new"],
   ["already_listed", "planDncAlready"],
   ["duplicates", "planDncRepeated"],
   ["invalid", "planSkipped"],
@@ -29,9 +21,9 @@ const COUNTS: [keyof Http.DoNotCallCounts, Key][] = [
 export function DoNotCallFile(): ReactElement {
   const { t } = useText();
   const [code, setCode] = useState("");
-  const [purpose, setPurpose] = useState("all");
-  const options = new URLSearchParams({ country_code: code.trim(), ...(purpose !== "all" && { purpose }) });
-  const upload = useImport<Http.DoNotCallReport>(`${CAMPAIGNS}/do-not-call/import?${options}`);
+  const [purpose, setPurpose] = useState<Http.CallPurpose | "all">("all");
+  const query = { country_code: code.trim(), purpose: purpose === "all" ? null : purpose };
+  const upload = useImport("POST /campaigns/do-not-call/import", { query });
   const { report, isDone, isBusy } = upload;
   const { added = 0, unknown = 0, for_one_purpose = 0 } = report?.counts ?? {};
   const run = (): void => upload.run({}, (first, counts) => ({ ...first, counts: counts as Http.DoNotCallCounts }));
@@ -45,11 +37,11 @@ export function DoNotCallFile(): ReactElement {
             </div>
           )}
           <Chooser of={upload} hint={t("planDncFileHelp")}>
-            <TextOption label={t("planCountryCode")} help={t("planCountryCodeHelp")} value={code} change={setCode} />
+            <TextOption label={t("countryCode")} help={t("planCountryCodeHelp")} value={code} change={setCode} />
             <ChoiceOption
               label={t("listFilePurpose")}
               help={t("listFilePurposeHelp")}
-              choices={PURPOSES}
+              choices={{ all: "ruleAllCalls", ...PURPOSES }}
               value={purpose}
               change={setPurpose}
             />

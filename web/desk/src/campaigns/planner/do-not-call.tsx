@@ -1,23 +1,20 @@
 // The do-not-call list: look a number up, add or remove it, import a file, and browse the entries.
 
 import { Button, Popconfirm, Select } from "antd";
-import { type ReactElement, useId, useState } from "react";
+import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
-
+import { codeOf } from "../../api";
 import { useDesk, useText } from "../../context";
-import { useShown } from "../../desk";
-import { nameIn } from "../../house";
-import { codeOf, useWork } from "../../orders/asking";
+import { useNames } from "../../names";
 import { Wrong } from "../../orders/parts";
 import { Mark, Sheet, When } from "../../parts";
 import { roleIn } from "../../rights";
-import { CAMPAIGNS, send } from "../api";
+import { useWrite } from "../../write";
+import { Labelled } from "../parts";
 import { DoNotCallEntries } from "../rules/entries";
 import { purposeKey, usePurposes } from "../rules/purposes";
 import { DoNotCallFile } from "./do-not-call-file";
 import { TextOption } from "./importing";
-
-const PATH = `${CAMPAIGNS}/do-not-call`;
 
 export function DoNotCall(): ReactElement {
   return (
@@ -32,36 +29,35 @@ export function DoNotCall(): ReactElement {
 }
 
 function OneNumber(): ReactElement {
-  const { api, person, directory } = useDesk();
+  const { api, person } = useDesk();
   const { t } = useText();
-  const house = useShown(directory.house);
+  const nameOf = useNames();
   const [phone, setPhone] = useState("");
   const [source, setSource] = useState("");
   const [purpose, setPurpose] = useState<Http.CallPurpose | "">("");
   const purposes = [{ value: "", label: t("ruleAllCalls") }, ...usePurposes()];
-  const id = useId();
   const [found, setFound] = useState<{ phone: string; entry?: Http.DoNotCallEntry }>();
-  const { isBusy, error, does } = useWork();
-  const path = `${PATH}/${encodeURIComponent(phone.trim())}`;
+  const { run, isBusy, error } = useWrite({ isInline: true });
+  const path = { phone: phone.trim() };
   const shown = found?.phone === phone ? found : undefined;
   const entry = shown?.entry;
   const canAdd = !entry || Boolean(entry.purpose);
 
   async function lookUp(): Promise<void> {
     try {
-      setFound({ phone, entry: await api.ask<Http.DoNotCallEntry>(path) });
+      setFound({ phone, entry: await api.call("GET /campaigns/do-not-call/{phone}", { path }) });
     } catch (refusal) {
       if (codeOf(refusal) !== "not-found") throw refusal;
       setFound({ phone });
     }
   }
   async function add(): Promise<void> {
-    const json = { phone, source, purpose: purpose || undefined };
-    setFound({ phone, entry: await send<Http.DoNotCallEntry>(api, "POST", "/do-not-call", json) });
+    const json = { phone, source, purpose: purpose || null };
+    setFound({ phone, entry: await api.call("POST /campaigns/do-not-call", { json }) });
     setSource("");
   }
   async function remove(): Promise<void> {
-    await api.ask(path, { method: "DELETE" });
+    await api.call("DELETE /campaigns/do-not-call/{phone}", { path });
     setFound({ phone });
   }
 
@@ -71,16 +67,15 @@ function OneNumber(): ReactElement {
         className="stack"
         onSubmit={(event) => {
           event.preventDefault();
-          does(lookUp);
+          void run(lookUp);
         }}
       >
         <TextOption label={t("planPhone")} help={t("planDncHelp")} value={phone} change={setPhone} />
         {canAdd && (
           <>
-            <div className="plan-field">
-              <label htmlFor={id}>{t("ruleAppliesTo")}</label>
-              <Select id={id} options={purposes} value={purpose} onChange={setPurpose} />
-            </div>
+            <Labelled label={t("ruleAppliesTo")}>
+              <Select options={purposes} value={purpose} onChange={setPurpose} />
+            </Labelled>
             <TextOption label={t("planDncSource")} help={t("planDncSourceHelp")} value={source} change={setSource} />
           </>
         )}
@@ -89,7 +84,7 @@ function OneNumber(): ReactElement {
             {t("planLookUp")}
           </Button>
           {canAdd && (
-            <Button disabled={isBusy || !phone.trim()} onClick={() => does(add)}>
+            <Button disabled={isBusy || !phone.trim()} onClick={() => run(add)}>
               {t("planDncAdd")}
             </Button>
           )}
@@ -99,7 +94,7 @@ function OneNumber(): ReactElement {
               description={t("planDncRemoveHelp")}
               okText={t("remove")}
               okButtonProps={{ danger: true }}
-              onConfirm={() => does(remove)}
+              onConfirm={() => run(remove)}
             >
               <Button danger>{t("planDncRemove")}</Button>
             </Popconfirm>
@@ -111,7 +106,7 @@ function OneNumber(): ReactElement {
           {entry && (
             <div>
               {entry.phone} · <When at={entry.at_ms} />
-              {entry.added_by && ` · ${nameIn(house, entry.added_by)}`}
+              {entry.added_by && ` · ${nameOf("person", entry.added_by)}`}
               {entry.source && ` · ${entry.source}`}
               {` · ${t(purposeKey(entry.purpose))}`}
               {roleIn(person, "campaigns") !== "administrator" && (

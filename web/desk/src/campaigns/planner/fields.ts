@@ -33,7 +33,7 @@ export const FIELDS: Record<string, [kind: FieldKind, label: Key, help?: Key]> =
   inbound_reserve: ["whole", "planReserve"],
   rules: ["group", "planRules"],
   "rules.name": ["text", "planRulesName"],
-  "rules.hours": ["group", "planHours", "planHoursHelp"],
+  "rules.hours": ["group", "callingHours", "planHoursHelp"],
   "rules.needs_consent": ["switch", "planNeedsConsent", "planNeedsConsentHelp"],
   "rules.attempts_max": ["whole", "planAttemptsMax", "planNoLimit"],
   "rules.attempts_per_day": ["whole", "planAttemptsPerDay", "planAttemptsPerDayHelp"],
@@ -52,7 +52,7 @@ export const FIELDS: Record<string, [kind: FieldKind, label: Key, help?: Key]> =
   "retries.max": ["whole", "planRetryMax"],
   "retries.next_number": ["switch", "planRetryNext"],
   "retries.other_time_of_day": ["switch", "planRetryOtherTime"],
-  script: ["long", "planScript", "setScriptHelp"],
+  script: ["long", "script", "setScriptHelp"],
   form: ["group", "planForm", "planFormHelp"],
   "form.label": ["text", "planLabel"],
   "form.name": ["text", "planStoredAs"],
@@ -189,12 +189,23 @@ export function refusedPath(values: object, { code, params }: ErrorReason): stri
   }
 }
 
-/** The fields whose values differ. Rows count as their group. */
-export function changedFields(one: object, other: object): string[] {
-  const fields = Object.keys(FIELDS).filter((field) => !WITH_ROWS.test(field));
-  const leaves = fields.filter((field) => !fields.some((inner) => inner.startsWith(`${field}.`)));
-  return leaves.filter((field) => JSON.stringify(valueAt(one, field)) !== JSON.stringify(valueAt(other, field)));
+/** The lists whose rows have a name that the planner can change, and that two planners may give to different new rows. */
+const NAMED_ROWS = { questions: "name", form: "name", results: "code" };
+
+function withRowIds<T>(settings: T, idOf: (name: unknown) => unknown): T {
+  return Object.entries(NAMED_ROWS).reduce((all, [list, key]) => {
+    const rows = (valueAt(all, list) ?? []) as object[];
+    return withValue(
+      all,
+      list,
+      rows.map((row) => withValue(row, "id", idOf(valueAt(row, key)))),
+    );
+  }, settings);
 }
+
+/** In a form, a merge knows these rows by an `id`: the name that a row was saved with, or a random one if it is new. */
+export const forForm = <T>(settings: T): T => withRowIds(settings, (name) => name);
+export const forNode = <T>(settings: T): T => withRowIds(settings, () => undefined);
 
 /** A name for a new row that no other row has: `q1`, `q2` and so on. */
 export function freeName(prefix: string, taken: string[]): string {

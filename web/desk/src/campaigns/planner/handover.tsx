@@ -2,13 +2,15 @@
 
 import { Select } from "antd";
 import type { ReactElement } from "react";
-
-import { useText } from "../../context";
+import { useWords } from "../../orders/words";
+import { Labelled } from "../parts";
 import { outcomeWords } from "../timeline";
-import { Field, Group, Section, useForm } from "./inputs";
+import { Field, Group, Section, useSettings } from "./inputs";
 
 const OUTCOMES = [
   "no-answer",
+  "switched-off",
+  "suspended",
   "busy",
   "mailbox",
   "message-left",
@@ -30,12 +32,12 @@ const OUTCOMES = [
 
 /** The outcomes of an attempt, as options. */
 export function useOutcomes(): { value: string; label: string }[] {
-  const { language } = useText();
-  return OUTCOMES.map((value) => ({ value, label: outcomeWords(value)[language === "zh" ? 1 : 0] }));
+  const { say } = useWords();
+  return OUTCOMES.map((value) => ({ value, label: say(outcomeWords(value)) }));
 }
 
 export function Handover(): ReactElement {
-  const { values, change } = useForm();
+  const { values, change } = useSettings();
   const outcomes = useOutcomes().filter(({ value }) => value !== "connected" && value !== "not-dialed");
   const { questions = [] } = values;
   const answers = values.handover?.answers ?? {};
@@ -59,16 +61,14 @@ export function Handover(): ReactElement {
             {names.map((name) => {
               const question = questions.find((one) => one.name === name);
               return (
-                <div key={name} className="plan-field">
-                  <label htmlFor={`handover-${name}`}>{question?.text || name}</label>
+                <Labelled key={name} label={question?.text || name}>
                   <Select
-                    id={`handover-${name}`}
                     mode="tags"
                     options={[...new Set(Object.values(question?.choices ?? {}))].map((value) => ({ value }))}
                     value={Object.hasOwn(answers, name) ? (answers[name] ?? []) : []}
                     onChange={(chosen) => choose(name, chosen)}
                   />
-                </div>
+                </Labelled>
               );
             })}
           </div>

@@ -6,22 +6,23 @@ import type { Http } from "tandem-client";
 import { Refused } from "../../api";
 import { useDesk, useText } from "../../context";
 import { saveAs } from "../../customers/save";
-import { wrong } from "../../desk";
 import { errorText } from "../../errors";
 import {
+  type FileInput,
   IMPORT_WITHIN_MS,
+  type Preview,
   type Previewed,
   SPREADSHEETS,
   type Spreadsheet,
   useSpreadsheet,
 } from "../../imports/spreadsheet";
-import { follow, JOBS, type Job } from "../../jobs/follow";
+import { follow, type Job } from "../../jobs/follow";
 import { JobProgress } from "../../jobs/progress";
-import { newId, useWork } from "../../orders/asking";
 import { Sheet } from "../../parts";
-import { refresh } from "../../query";
+import type { Takes } from "../../routes";
 import type { Key } from "../../text";
-import { CAMPAIGNS } from "../api";
+import { useWrite } from "../../write";
+import { Labelled } from "../parts";
 
 const FILE_MIB_MAX = 64;
 
@@ -38,48 +39,39 @@ export interface Import<R> {
   isDone: boolean;
   isBusy: boolean;
   job: Job | undefined;
-  error: unknown;
+  error: string | undefined;
   /** Imports the file. `counted` puts the job's result into the report. */
   run: (more: Record<string, string>, counted: (report: R, result: unknown) => R) => void;
 }
 
-/** `route` is the route with the options that change the preview. */
-export function useImport<R extends Report>(route: string): Import<R> {
+type ImportRoute = "POST /campaigns/{campaign}/lists/import" | "POST /campaigns/do-not-call/import";
+
+/** `given` has the options that change the preview. */
+export function useImport<R extends ImportRoute>(route: R, given: FileInput<R>): Import<Preview<R>> {
   const { api } = useDesk();
   const { t } = useText();
-  const sheet = useSpreadsheet<R>(route, FILE_MIB_MAX);
-  const { file, path } = sheet;
-  const [answer, setAnswer] = useState<{ file: File; path: string; report?: R; error?: unknown; isDone?: boolean }>();
+  const sheet = useSpreadsheet(route, given, FILE_MIB_MAX);
+  const { input } = sheet;
+  const [tried, setTried] = useState<{ input: unknown; report?: Preview<R> }>();
   const [job, setJob] = useState<Job>();
-  const { isBusy, does } = useWork();
-  const shown = answer && answer.file === file && answer.path === path ? answer : undefined;
+  const { run: write, isBusy, error } = useWrite({ isInline: true });
+  const shown = tried?.input === input ? tried : undefined;
 
-  const run: Import<R>["run"] = (more, counted) =>
-    does(async () => {
-      if (!file) return;
-      const query = new URLSearchParams({ ...more, background: "true", command: newId() });
-      try {
-        const report = await api.ask<R>(`${path}&${query}`, { method: "POST", body: file, within: IMPORT_WITHIN_MS });
-        const ended = await follow(api, await api.ask<Job>(`${JOBS}/${report.job}`), setJob);
-        if (ended.state !== "done")
-          throw ended.state === "failed" && ended.error ? new Refused(ended.error) : new Error(t("jobWasCancelled"));
-        setAnswer({ file, path, report: counted(report, ended.result), isDone: true });
-      } catch (error) {
-        setAnswer({ file, path, error });
-      }
-      setJob(undefined);
-      await refresh(CAMPAIGNS);
+  const run: Import<Preview<R>>["run"] = (more, counted) =>
+    write(async (call) => {
+      if (!input) return;
+      setTried({ input });
+      const query = { ...(input as Takes<ImportRoute>).query, ...more, background: true };
+      const report = (await call(route, { ...input, query }, { timeoutMs: IMPORT_WITHIN_MS })) as Preview<R> & Report;
+      const started = await call("GET /jobs/{job}", { path: { job: Number(report.job) } });
+      const ended = await follow(api, started, setJob).finally(() => setJob(undefined));
+      if (ended.state !== "done")
+        throw ended.state === "failed" && ended.error ? new Refused(ended.error) : new Error(t("jobWasCancelled"));
+      setTried({ input, report: counted(report, ended.result) });
     });
 
-  return {
-    sheet,
-    report: shown?.report ?? sheet.report,
-    isDone: shown?.isDone ?? false,
-    isBusy,
-    job,
-    error: shown?.error,
-    run,
-  };
+  const done = shown?.report;
+  return { sheet, report: done ?? sheet.report, isDone: Boolean(done), isBusy, job, error: shown && error, run };
 }
 
 interface ChooserProps {
@@ -91,13 +83,8 @@ interface ChooserProps {
 
 export function Chooser({ of, hint, children }: ChooserProps): ReactElement {
   const { t } = useText();
-  const {
-    sheet: { file, choose },
-    isDone,
-    isBusy,
-    job,
-    error,
-  } = of;
+  const { isDone, isBusy, job, error } = of;
+  const { file, choose } = of.sheet;
   function take(chosen: File): boolean {
     choose(chosen);
     // The component must not send it.
@@ -115,40 +102,38 @@ export function Chooser({ of, hint, children }: ChooserProps): ReactElement {
         </fieldset>
       )}
       {job && <JobProgress job={job} />}
-      {error ? <Alert type="error" showIcon title={wrong(error)} /> : null}
+      {error && <Alert type="error" showIcon title={error} />}
     </>
   );
 }
 
-interface OptionProps {
+interface OptionProps<T extends string = string> {
   label: string;
   help?: string;
-  value: string;
-  change: (value: string) => void;
+  value: T;
+  change: (value: T) => void;
 }
 
 export function TextOption({ label, help, value, change }: OptionProps): ReactElement {
-  const id = useId();
   return (
-    <div className="plan-field">
-      <label htmlFor={id}>{label}</label>
-      <Input id={id} autoComplete="off" value={value} onChange={(event) => change(event.target.value)} />
-      {help && <div className="soft small">{help}</div>}
-    </div>
+    <Labelled label={label} help={help}>
+      <Input autoComplete="off" value={value} onChange={(event) => change(event.target.value)} />
+    </Labelled>
   );
 }
 
 /** `choices` has the text of each value. */
-export function ChoiceOption({
+export function ChoiceOption<T extends string>({
   label,
   help,
   value,
   change,
   choices,
-}: OptionProps & { choices: Record<string, Key> }): ReactElement {
+}: OptionProps<T> & { choices: Record<T, Key> }): ReactElement {
   const { t } = useText();
   const id = useId();
-  const options = Object.entries(choices).map(([value, key]) => ({ value, label: t(key) }));
+  const entries: [string, Key][] = Object.entries(choices);
+  const options = entries.map(([value, key]) => ({ value, label: t(key) }));
   return (
     <div className="plan-field plan-long" role="radiogroup" aria-labelledby={id}>
       <span id={id}>{label}</span>

@@ -1,21 +1,26 @@
 // The inputs of a campaign's forms. Each is given the path of its value, and shows a refusal of that value below it.
 
 import { Button, Checkbox, Input, InputNumber, Select, type SelectProps } from "antd";
-import { createContext, type ReactElement, type ReactNode, useContext, useEffect } from "react";
-
+import { createContext, type ReactElement, type ReactNode, useContext, useEffect, useMemo } from "react";
 import { useFilters } from "../../address";
-import { Refused } from "../../api";
+import { codeOf, Refused } from "../../api";
 import { type Text, useText } from "../../context";
 import { wrong } from "../../desk";
 import { errorText, sentence } from "../../errors";
+import type { FormState } from "../../form";
 import { Sheet } from "../../parts";
 import type { Key } from "../../text";
 import type { Settings } from "../api";
-import { FIELDS, fieldOf, refusedPath, valueAt } from "./fields";
+import { FIELDS, fieldOf, refusedPath, valueAt, withValue } from "./fields";
 
-export interface Fault {
-  path: string | undefined;
-  text: string;
+/** What is wrong with a form, and the value that it concerns. */
+export class Fault extends Error {
+  constructor(
+    readonly path: string | undefined,
+    readonly text: string,
+  ) {
+    super(text);
+  }
 }
 
 export interface SettingsForm {
@@ -26,7 +31,7 @@ export interface SettingsForm {
 
 export const FormContext = createContext<SettingsForm>({ values: {}, change: () => undefined, fault: undefined });
 
-export const useForm = (): SettingsForm => useContext(FormContext);
+export const useSettings = (): SettingsForm => useContext(FormContext);
 
 /** The label of a field, or the text itself if it names none. */
 export function labelOf(t: Text["t"], path: string): string {
@@ -36,31 +41,46 @@ export function labelOf(t: Text["t"], path: string): string {
 }
 
 /** A refusal in the form's own words, and the value that it concerns. */
-export function faultOf({ t, language }: Text, values: object, error: unknown): Fault {
-  if (!(error instanceof Refused) || !error.body.reason) return { path: undefined, text: wrong(error) };
+function faultOf({ t, language }: Text, values: object, error: unknown): Fault {
+  if (error instanceof Fault) return error;
+  if (codeOf(error) === "conflict") return new Fault(undefined, t("planConflict"));
+  if (!(error instanceof Refused) || !error.body.reason) return new Fault(undefined, wrong(error));
   const { reason } = error.body;
   const path = refusedPath(values, reason);
-  if (reason.code === "campaign-schedule-empty") return { path, text: t("planScheduleEmpty") };
+  if (reason.code === "campaign-schedule-empty") return new Fault(path, t("planScheduleEmpty"));
   const named = (value: string): string => (path && value === fieldOf(path) ? labelOf(t, value) : value);
-  return { path, text: sentence(errorText(language, error.body, named)) };
+  return new Fault(path, sentence(errorText(language, error.body, named)));
 }
 
 const idOf = (path: string): string => `setting-${path}`;
 
-/** Brings the refused field into view, or else the one that the address names. */
-export function useFocus(fault: Fault | undefined): void {
+/** A form as its inputs see it. Brings the refused field into view, or else the one that the address names. */
+export function useFields<T extends Partial<Settings>>({
+  value,
+  set,
+  failure,
+  clearError,
+}: FormState<T>): SettingsForm {
+  const text = useText();
   const [{ field }] = useFilters();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a refusal is about the values that were sent.
+  const fault = useMemo(() => (failure ? faultOf(text, value, failure) : undefined), [failure]);
   useEffect(() => {
     const element = document.getElementById(idOf(fault?.path ?? field ?? ""));
     element?.scrollIntoView({ block: "center" });
     element?.focus({ preventScroll: true });
   }, [fault, field]);
+  function change(path: string, to: unknown): void {
+    set((values) => withValue(values, path, to));
+    clearError();
+  }
+  return { values: value, change, fault };
 }
 
 /** What is wrong with a value, and its help. */
 function Remarks({ at }: { at: string }): ReactElement {
   const { t } = useText();
-  const { fault } = useForm();
+  const { fault } = useSettings();
   const help = FIELDS[fieldOf(at)]?.[2];
   return (
     <div id={`${idOf(at)}-remarks`} className="plan-remarks">
@@ -85,7 +105,7 @@ interface FieldProps {
 
 export function Field({ at, options = [], empty, placeholder = "" }: FieldProps): ReactElement {
   const { t } = useText();
-  const { values, change, fault } = useForm();
+  const { values, change, fault } = useSettings();
   const kind = FIELDS[fieldOf(at)]?.[0];
   const value = valueAt(values, at);
   const set = (next: unknown): void => change(at, next);
@@ -220,7 +240,7 @@ interface RowsProps {
 /** A list whose rows are added, moved and removed. */
 export function Rows({ at, title, add, blank, row }: RowsProps): ReactElement {
   const { t } = useText();
-  const { values, change } = useForm();
+  const { values, change } = useSettings();
   const rows = (valueAt(values, at) ?? []) as object[];
   const moveUp = (place: number): void =>
     change(at, rows.toSpliced(place, 1).toSpliced(place - 1, 0, rows[place] ?? blank));

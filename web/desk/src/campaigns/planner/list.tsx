@@ -3,19 +3,19 @@
 import { Button, Spin } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
-
 import { linkTo } from "../../address";
-import { useFloor, useText } from "../../context";
+import { useText } from "../../context";
+import { useNames } from "../../names";
 import { Wrong } from "../../orders/parts";
-import { usePages } from "../../paging";
 import { Sheet, Vacant } from "../../parts";
-import { CAMPAIGNS, POLL_MS } from "../api";
+import { usePagedRead } from "../../read";
+import { POLLED } from "../api";
 import { LeadProgress } from "./progress";
 import { MODES, StageButtons, StageMark, Why } from "./status";
 
 export function CampaignList(): ReactElement {
   const { t } = useText();
-  const { items, error, more } = usePages<Http.CampaignSummary>(CAMPAIGNS, POLL_MS);
+  const { items, error, more } = usePagedRead("GET /campaigns", {}, POLLED);
   return (
     <Sheet data-testid="campaigns">
       <Wrong error={error} />
@@ -30,7 +30,7 @@ export function CampaignList(): ReactElement {
           <Row key={campaign.number} campaign={campaign} />
         ))}
       </ul>
-      {more && <Button onClick={more}>{t("showMoreRows")}</Button>}
+      {more && <Button onClick={more}>{t("showMore")}</Button>}
     </Sheet>
   );
 }
@@ -38,7 +38,7 @@ export function CampaignList(): ReactElement {
 function Row({ campaign }: { campaign: Http.CampaignSummary }): ReactElement {
   const { t } = useText();
   const { number, name, mode, queue, state, status, calls, leads, leads_waiting } = campaign;
-  const { queues } = useFloor();
+  const nameOf = useNames();
   return (
     <li className="plan-campaign">
       <div>
@@ -47,7 +47,7 @@ function Row({ campaign }: { campaign: Http.CampaignSummary }): ReactElement {
         </a>
         <div className="soft small">
           {t(MODES[mode][0])}
-          {queue && ` · ${queues[queue]?.name || queue}`}
+          {queue && ` · ${nameOf("queue", queue)}`}
         </div>
       </div>
       <div>

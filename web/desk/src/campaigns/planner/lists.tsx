@@ -1,17 +1,16 @@
 // A campaign's lists: their progress, weights and pauses, the upload of another one, and the way to their leads.
 
 import { Button, Drawer, InputNumber } from "antd";
-import { type ReactElement, useId, useState } from "react";
+import { type ReactElement, useId } from "react";
 import { Navigate, useLocation } from "react-router";
 import type { Http } from "tandem-client";
-
 import { linkTo, useFilters } from "../../address";
-import { useDesk, useText } from "../../context";
+import { useText } from "../../context";
 import { AddSourceList, ListSource, UnreachedNotice } from "../../follow-up";
-import { useWork } from "../../orders/asking";
-import { Wrong } from "../../orders/parts";
+import { FormNotice, useForm } from "../../form";
 import { Mark, Sheet, Vacant } from "../../parts";
-import { type Campaign, send } from "../api";
+import { useWrite } from "../../write";
+import { AT_ONCE, type Campaign, statePath } from "../api";
 import { ListActions } from "../leads/list-actions";
 import { LoadedConsentValues } from "./consent";
 import { LEAD_STATES, LeadProgress, leadsOf } from "./progress";
@@ -81,18 +80,25 @@ export function Lists({ campaign }: { campaign: Campaign }): ReactElement {
 }
 
 function ListRow({ campaign, list }: { campaign: Campaign; list: Http.CampaignListProgress }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
   const id = useId();
-  const { isBusy, error, does } = useWork();
-  const [typed, setTyped] = useState<number | null>();
+  const { run, isBusy } = useWrite();
   const { number, name, state, leads } = list;
   const isFixed = state === "loading" || campaign.state === "finished";
-  const change = (json: Http.CampaignListChange): Promise<unknown> =>
-    send(api, "PUT", `/${campaign.number}/lists/${number}/dialing`, json);
+  const path = { campaign: campaign.number, list: number };
+  const weight = useForm<number | null>({
+    name: `campaign.${campaign.number}.list.${number}.weight`,
+    saved: list.weight,
+    about: statePath(campaign.number),
+    save: (typed, call) => call("PUT /campaigns/{campaign}/lists/{list}/dialing", { path, json: { weight: typed } }),
+  });
+  const setPaused = (paused: boolean): Promise<boolean> =>
+    run((call) =>
+      call("PUT /campaigns/{campaign}/lists/{list}/dialing", { path, json: { paused } }, paused ? AT_ONCE : {}),
+    );
   const counts = Object.entries(LEAD_STATES).filter(([one]) => leads[one]);
   const rests = state === "paused" || state === "unchecked";
-  const action = t(rests ? "planResume" : "planPause");
+  const action = t(rests ? "planResume" : "pause");
   return (
     <li>
       <div className="plan-campaign">
@@ -102,7 +108,7 @@ function ListRow({ campaign, list }: { campaign: Campaign; list: Http.CampaignLi
           </a>
           <div>
             <Mark tone={state === "active" ? "free" : "held"}>
-              {t(state === "active" ? "planActive" : rests ? "planPaused" : "planLoading")}
+              {t(state === "active" ? "planActive" : rests ? "paused" : "planLoading")}
             </Mark>
           </div>
         </div>
@@ -116,20 +122,13 @@ function ListRow({ campaign, list }: { campaign: Campaign; list: Http.CampaignLi
           className="row"
           onSubmit={(event) => {
             event.preventDefault();
-            does(() => change({ weight: typed ?? list.weight }).then(() => setTyped(undefined)));
+            void weight.submit();
           }}
         >
-          <label htmlFor={id}>{t("planWeight")}</label>
-          <InputNumber
-            id={id}
-            min={0}
-            precision={0}
-            disabled={isFixed}
-            value={typed === undefined ? list.weight : typed}
-            onChange={setTyped}
-          />
-          {typed !== undefined && (
-            <Button htmlType="submit" loading={isBusy}>
+          <label htmlFor={id}>{t("weight")}</label>
+          <InputNumber id={id} min={0} precision={0} disabled={isFixed} value={weight.value} onChange={weight.set} />
+          {weight.isDirty && (
+            <Button htmlType="submit" loading={weight.isBusy}>
               {t("keep")}
             </Button>
           )}
@@ -139,14 +138,14 @@ function ListRow({ campaign, list }: { campaign: Campaign; list: Http.CampaignLi
             size="small"
             disabled={isFixed || isBusy}
             aria-label={`${action} ${name}`}
-            onClick={() => does(() => change({ paused: !rests }))}
+            onClick={() => setPaused(!rests)}
           >
             {action}
           </Button>
           {state !== "loading" && <ListActions campaign={campaign.number} list={list} />}
         </div>
       </div>
-      <Wrong error={error} />
+      <FormNotice form={weight} />
       <ListSource campaign={campaign.number} list={number} />
     </li>
   );

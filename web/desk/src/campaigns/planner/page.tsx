@@ -22,8 +22,8 @@ const Results = lazy(async () => ({ default: (await import("../results/results")
 
 const TABS: Record<string, Key> = {
   "": "planAll",
-  callbacks: "callbacksTab",
-  results: "planCompare",
+  callbacks: "callbacks",
+  results: "compare",
   "do-not-call": "planDoNotCall",
 };
 

@@ -11,7 +11,7 @@ import type { Key } from "../../text";
 
 export const LEAD_STATES: Record<string, [Key, Colour]> = {
   waiting: ["planLeadWaiting", "rings"],
-  calling: ["planLeadCalling", "talks"],
+  calling: ["talk", "talks"],
   talked: ["planLeadTalked", "writes"],
   callback: ["planLeadCallback", "rings"],
   "needs-agent": ["planLeadNeedsAgent", "held"],

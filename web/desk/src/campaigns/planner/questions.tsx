@@ -3,12 +3,13 @@
 import { Alert, Button, Input, Radio, Select } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
-
 import { useText } from "../../context";
+import { useNames } from "../../names";
 import { Sheet } from "../../parts";
-import { useChoices } from "../api";
+import { newId } from "../../plain-http";
+import { useRead } from "../../read";
 import { freeName, valueAt } from "./fields";
-import { Field, Group, Rows, Section, useForm } from "./inputs";
+import { Field, Group, Rows, Section, useSettings } from "./inputs";
 import "./questions.css";
 
 /** 9 opts out. */
@@ -20,13 +21,17 @@ type AnswerKind = "key" | "range" | "digits";
 
 export function QuestionnaireFields(): ReactElement {
   const { t } = useText();
-  const { mode, flow, questions = [] } = useForm().values;
-  const flows = useChoices().answer?.flows.map((value) => ({ value, label: value }));
+  const { mode, flow, questions = [] } = useSettings().values;
+  const nameOf = useNames();
+  const flows = useRead("GET /campaigns/choices", {}).answer?.flows.map((value) => ({
+    value,
+    label: nameOf("flow", value),
+  }));
   const name = freeName(
     "q",
     questions.map((question) => question.name),
   );
-  const blank = { name, text: "", choices: { 1: t("planYes"), 2: t("planNo") }, digits: 1 };
+  const blank = { id: newId(), name, text: "", choices: { 1: t("planYes"), 2: t("planNo") }, digits: 1 };
   return (
     <>
       {mode !== "agentless" && <Alert type="info" showIcon title={t("planOnlyAgentless")} />}
@@ -56,7 +61,7 @@ export function QuestionnaireFields(): ReactElement {
 
 function Question({ at }: { at: string }): ReactElement {
   const { t } = useText();
-  const { values, change } = useForm();
+  const { values, change } = useSettings();
   const question = valueAt(values, at) as Http.CampaignQuestion;
   const hasKeys = Object.keys(question.choices ?? {}).length > 0;
   const kind: AnswerKind = hasKeys ? "key" : question.range ? "range" : "digits";
@@ -104,11 +109,11 @@ function Range({ at }: { at: string }): ReactElement {
 /** Only later questions are offered, so that there are no loops. */
 function Branches({ at, question }: { at: string; question: Http.CampaignQuestion }): ReactElement {
   const { t } = useText();
-  const { values } = useForm();
+  const { values } = useSettings();
   const { questions = [] } = values;
   const later = questions.slice(questions.indexOf(question) + 1);
   const targets = [
-    ...later.map(({ name, text }) => ({ value: name, label: name + t("colon") + text })),
+    ...later.map(({ name, text }) => ({ value: name, label: text || name })),
     { value: "#end", label: t("setToEnd") },
     { value: "#agent", label: t("setToAgent") },
   ];
@@ -142,7 +147,7 @@ function Branches({ at, question }: { at: string; question: Http.CampaignQuestio
 
 function Keys({ at, choices }: { at: string; choices: Record<string, string> }): ReactElement {
   const { t } = useText();
-  const { change } = useForm();
+  const { change } = useSettings();
   const free = KEYS.filter((key) => !(key in choices));
   const entries = Object.entries(choices);
   const move = (from: string, to: string): void =>

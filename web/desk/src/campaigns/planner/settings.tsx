@@ -1,19 +1,21 @@
 // The form of a campaign's settings, in parts that are saved together.
 
-import { Button, Input, Select } from "antd";
+import { Button, Select } from "antd";
 import { type ComponentType, type ReactElement, useEffect } from "react";
 import type { Http } from "tandem-client";
 
 import { useFilters } from "../../address";
 import { useText } from "../../context";
 import { Sheet } from "../../parts";
+import { newId } from "../../plain-http";
 import { TabBar } from "../../tab-bar";
 import type { Key } from "../../text";
-import { RuleFields } from "../rules/fields";
+import { RuleFields, TextCell } from "../rules/fields";
+import { weekdays } from "../rules/summary";
 import { CallerIdField, IdentityFields, ModeField, QueueField, RegionalCallerIds, RuleSetField } from "./basics";
 import { freeName } from "./fields";
 import { Handover, useOutcomes } from "./handover";
-import { Field, Group, Rows, Section, useForm } from "./inputs";
+import { Field, Group, Rows, Section, useSettings } from "./inputs";
 
 export const ZONES = [...new Set(["UTC", ...Intl.supportedValuesOf("timeZone")])].map((value) => ({
   value,
@@ -24,8 +26,6 @@ const LANGUAGES = [
   { value: "en", label: "English" },
   { value: "zh", label: "中文" },
 ];
-
-const WEEKDAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 const RESULT_KINDS: Record<Http.CampaignResultKind, Key> = {
   sale: "planKindSale",
@@ -58,7 +58,7 @@ const PARTS: Record<string, { title: Key; fields: RegExp; Shows: ComponentType }
 export function SettingsFields(): ReactElement {
   const { t } = useText();
   const [{ part, field }, setFilters] = useFilters();
-  const { fault } = useForm();
+  const { fault } = useSettings();
   // biome-ignore lint/correctness/useExhaustiveDependencies: a refusal opens its part once, and others can then be opened.
   useEffect(() => {
     if (fault?.path) setFilters({ field: fault.path }, { replace: true });
@@ -81,7 +81,7 @@ export function SettingsFields(): ReactElement {
 
 function General(): ReactElement {
   const { t } = useText();
-  const { mode, flow } = useForm().values;
+  const { mode, flow } = useSettings().values;
   const answering = [
     { value: "true", label: t("setAutoAlways") },
     { value: "false", label: t("setAutoNever") },
@@ -140,7 +140,7 @@ function CallingRules(): ReactElement {
 
 function Spoken(): ReactElement {
   const { t } = useText();
-  const { mode, detects_machines } = useForm().values;
+  const { mode, detects_machines } = useSettings().values;
   const canAbandon = mode === "power" || mode === "predictive";
   return (
     <Sheet title={t("planSpoken")}>
@@ -170,24 +170,12 @@ function Costs(): ReactElement {
 }
 
 function Hours(): ReactElement {
-  const { t, language } = useText();
-  const { values, change } = useForm();
-  const names = new Intl.DateTimeFormat(language, { weekday: "long", timeZone: "UTC" });
+  const { language } = useText();
   return (
     <Group at="rules.hours">
       <div className="plan-week">
-        {WEEKDAYS.map((day, place) => (
-          <div key={day} className="plan-field">
-            {/* 2024 began on a Monday. */}
-            <label htmlFor={`hours-${day}`}>{names.format(Date.UTC(2024, 0, 1 + place))}</label>
-            <Input
-              id={`hours-${day}`}
-              autoComplete="off"
-              placeholder={t("planNoCalls")}
-              value={values.rules?.hours[day] ?? ""}
-              onChange={(event) => change(`rules.hours.${day}`, event.target.value || undefined)}
-            />
-          </div>
+        {weekdays(language, "long").map(([day, label]) => (
+          <TextCell key={day} at={`rules.hours.${day}`} label={label} isHours />
         ))}
       </div>
     </Group>
@@ -196,7 +184,7 @@ function Hours(): ReactElement {
 
 function Retries(): ReactElement {
   const { t } = useText();
-  const { values, change } = useForm();
+  const { values, change } = useSettings();
   const outcomes = useOutcomes();
   const hasRule = ({ value }: { value: string }): boolean => Object.hasOwn(values.retries ?? {}, value);
   const named = (outcome: string): string => outcomes.find(({ value }) => value === outcome)?.label ?? outcome;
@@ -244,7 +232,7 @@ function Retries(): ReactElement {
 
 function ForAgents(): ReactElement {
   const { t } = useText();
-  const { form = [], results = [] } = useForm().values;
+  const { form = [], results = [] } = useSettings().values;
   const kinds = Object.entries(RESULT_KINDS).map(([value, key]) => ({ value, label: t(key) }));
   const name = freeName(
     "field_",
@@ -264,7 +252,7 @@ function ForAgents(): ReactElement {
           at="form"
           title="planFormField"
           add="planAddField"
-          blank={{ name, label: "", choices: [], required: false }}
+          blank={{ id: newId(), name, label: "", choices: [], required: false }}
           row={(at) => ["label", "name", "choices", "required"].map((key) => <Field key={key} at={`${at}.${key}`} />)}
         />
       </Section>
@@ -273,7 +261,7 @@ function ForAgents(): ReactElement {
           at="results"
           title="planResult"
           add="planAddResult"
-          blank={{ code, label: "", kind: "done" }}
+          blank={{ id: newId(), code, label: "", kind: "done" }}
           row={(at) => (
             <>
               {["label", "code", "kind"].map((key) => (

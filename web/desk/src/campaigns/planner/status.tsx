@@ -1,17 +1,17 @@
 // A campaign's mode and state in words, why it dials or does not, and the buttons that change its state.
 
-import { App, Button, Popconfirm } from "antd";
+import { Button, Popconfirm } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
-
 import { linkTo } from "../../address";
 import { useDesk, useText } from "../../context";
-import { wrong } from "../../desk";
+import { useDrafts } from "../../form";
 import type { Colour } from "../../frame/theme";
-import { useWork } from "../../orders/asking";
+import { useNames } from "../../names";
 import { Mark, When } from "../../parts";
 import type { Key } from "../../text";
-import { type Staged, setStage, start } from "../api";
+import { useWrite } from "../../write";
+import { AT_ONCE, advance, type Staged, sentenceOf, statePath } from "../api";
 
 export const MODES: Record<Http.DialingMode, [name: Key, help: Key]> = {
   progressive: ["planProgressive", "planProgressiveHelp"],
@@ -26,7 +26,7 @@ const STAGES: Record<Http.CampaignStage, [Key, Colour]> = {
   draft: ["planDraft", "away"],
   approved: ["planApproved", "rings"],
   running: ["planRunning", "free"],
-  paused: ["planPaused", "held"],
+  paused: ["paused", "held"],
   finished: ["planFinished", "away"],
 };
 
@@ -40,7 +40,7 @@ export function StageMark({ state }: { state: Http.CampaignStage }): ReactElemen
 const FIXES: [codes: string[], label: Key, address: string][] = [
   [["no-lists", "no-leads"], "planAddList", "/lists?dialog=upload"],
   [["lists-inactive", "unclear-consent"], "planFixLists", "/lists"],
-  [["only-callbacks"], "callbacksTab", "/callbacks"],
+  [["only-callbacks"], "callbacks", "/callbacks"],
   [["only-handovers"], "planFixLeads", "/lists?state=needs-agent"],
   [["missing-values"], "planFixLeads", "/lists?state=held"],
   [["before-schedule", "after-schedule"], "planFixSchedule", "/settings?field=from_ms"],
@@ -59,12 +59,11 @@ const FIXES: [codes: string[], label: Key, address: string][] = [
 
 /** The sentence with its end, if that is known. With the campaign's number, a link to the remedy follows. */
 export function Why({ status, campaign }: { status: Http.CampaignStatus; campaign?: number }): ReactElement {
-  const { t, language } = useText();
+  const { t } = useText();
+  const nameOf = useNames();
   return (
     <span data-testid="why">
-      <span className={status.needs_attention ? "plan-attention" : undefined}>
-        {language === "zh" ? status.text_zh : status.text}
-      </span>{" "}
+      <span className={status.needs_attention ? "plan-attention" : undefined}>{nameOf.of(sentenceOf(status))}</span>{" "}
       {status.until_ms ? (
         <>
           {t("planUntil")} <When at={status.until_ms} />
@@ -107,35 +106,47 @@ function FinishHelp({ campaign: { number, callbacks_open: count = 0 } }: Pick<Bu
   );
 }
 
-export function StageButtons({ campaign, name, isInRow = false }: ButtonsProps): ReactElement | null {
+/** Approves or starts the campaign as it is shown, or as it is once its unsaved forms are dealt with. */
+export function useAdvance(shown: Staged): (to: "approved" | "running") => Promise<void> {
   const { api } = useDesk();
+  const drafts = useDrafts();
+  return async (to) => {
+    const hasUnsaved = drafts.about(statePath(shown.number)).length > 0;
+    await api.settle(statePath(shown.number));
+    const path = { campaign: shown.number };
+    await advance(api.call, hasUnsaved ? await api.call("GET /campaigns/{campaign}", { path }) : shown, to);
+  };
+}
+
+export function StageButtons({ campaign, name, isInRow = false }: ButtonsProps): ReactElement | null {
   const { t } = useText();
-  const { message } = App.useApp();
-  const { isBusy, does } = useWork();
-  const { state } = campaign;
+  const { run, isBusy } = useWrite();
+  const advanceTo = useAdvance(campaign);
+  const { number, state } = campaign;
   if (state === "finished") return null;
-  const run = (work: () => Promise<unknown>) => (): void =>
-    does(() => work().catch((error: unknown) => void message.error(wrong(error))));
-  const to = (wanted: Http.CampaignStage): (() => void) => run(() => setStage(api, campaign, wanted));
+  const stop = (state: "paused" | "finished") => (): void =>
+    void run((call) =>
+      call("POST /campaigns/{campaign}/state", { path: { campaign: number }, json: { state } }, AT_ONCE),
+    );
   const button = (label: Key, more: object): ReactElement => (
     <Button size={isInRow ? "small" : "middle"} disabled={isBusy} aria-label={`${t(label)} ${name}`} {...more}>
       {t(label)}
     </Button>
   );
-  const starting = { onClick: run(() => start(api, campaign)), type: isInRow ? "default" : "primary" };
+  const starting = { onClick: () => run(() => advanceTo("running")), type: isInRow ? "default" : "primary" };
   return (
     <div className="row">
-      {state === "draft" && button("planApprove", { onClick: to("approved") })}
+      {state === "draft" && button("planApprove", { onClick: () => run(() => advanceTo("approved")) })}
       {state === "draft" && !isInRow && button("planApproveAndStart", starting)}
       {state === "approved" && button("planStart", starting)}
       {state === "paused" && button("planResume", starting)}
-      {state === "running" && button("planPause", { onClick: to("paused") })}
+      {state === "running" && button("pause", { onClick: stop("paused") })}
       <Popconfirm
         title={t("planFinishAsk", { name })}
         description={<FinishHelp campaign={campaign} />}
         okText={t("planFinish")}
         okButtonProps={{ danger: true }}
-        onConfirm={to("finished")}
+        onConfirm={stop("finished")}
       >
         {button("planFinish", { danger: true })}
       </Popconfirm>

@@ -9,7 +9,6 @@ export const listFiles = {
   listFileUpdate: ["Update them", "更新"],
   listFileReset: ["Update them, and call used-up leads again", "更新，并重新呼叫重试次数已用完的客户"],
   listFileSkip: ["Skip their rows", "跳过"],
-  listFileNew: ["New", "新增"],
   listFileUpdated: ["Updated", "更新"],
   listFileUnchanged: ["Unchanged", "无变化"],
   listFileApply: ["Load and update leads", "导入并更新客户"],
@@ -30,10 +29,8 @@ export const listFiles = {
     "有 {count} 位客户有了新号码，但次数已用完。如需呼叫，请选择“更新，并重新呼叫重试次数已用完的客户”，或在“名单记录”中重置。",
   ],
   listFileChanges: ["The first changes", "变更示例"],
-  listFileColumn: ["Column", "列"],
   listFileBefore: ["Before", "原值"],
   listFileAfter: ["After", "新值"],
-  listFileEmpty: ["(empty)", "（空）"],
   listFilePurpose: ["The file blocks", "此文件禁止"],
   listFilePurposeHelp: ["A purpose column in the file takes precedence.", "如果文件中有“用途”列，以该列为准。"],
   listFileOnePurpose: [

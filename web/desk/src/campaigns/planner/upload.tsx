@@ -3,12 +3,12 @@
 import { Alert, Button, Checkbox } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { useText } from "../../context";
 import { FilePreview } from "../../imports/preview";
 import { Figure, Mark, Sheet } from "../../parts";
 import type { Key } from "../../text";
-import { CAMPAIGNS, type Campaign } from "../api";
+import type { Campaign } from "../api";
+import { Notes, Table } from "../parts";
 import { needsConsent } from "../rules/purposes";
 import { ConsentValues, useConsentText } from "./consent";
 import { ChoiceOption, Chooser, Skipped, TextOption, useImport } from "./importing";
@@ -28,7 +28,7 @@ const VALUES = new Map<string, Key>([
   ["phone", "planPhone"],
   ["time_zone", "planZone"],
   ["consent", "planConsent"],
-  ["reference", "leadReference"],
+  ["reference", "reference"],
 ]);
 
 export function ListUpload({ campaign: { number, settings, lists } }: { campaign: Campaign }): ReactElement {
@@ -36,19 +36,11 @@ export function ListUpload({ campaign: { number, settings, lists } }: { campaign
   const [code, setCode] = useState(COUNTRY_CODES[settings.rules.name] ?? "");
   const [allowsUnknown, setAllowsUnknown] = useState(false);
   const [named, setNamed] = useState<{ file: File | undefined; name: string }>();
-  const [existing, setExisting] = useState("update");
-  const options = {
-    existing,
-    country_code: code.trim(),
-    allow_unknown_numbers: String(allowsUnknown),
-  };
-  const upload = useImport<Http.ListReport>(`${CAMPAIGNS}/${number}/lists/import?${new URLSearchParams(options)}`);
-  const {
-    sheet: { file },
-    report,
-    isDone,
-    isBusy,
-  } = upload;
+  const [existing, setExisting] = useState<Http.ExistingLeads>("update");
+  const query = { existing, country_code: code.trim(), allow_unknown_numbers: allowsUnknown };
+  const upload = useImport("POST /campaigns/{campaign}/lists/import", { path: { campaign: number }, query });
+  const { report, isDone, isBusy } = upload;
+  const { file } = upload.sheet;
   const name = named && named.file === file ? named.name : (file?.name.replace(/\.\w+$/, "").slice(0, 100) ?? "");
   const { loaded = 0, updated = 0, reset = 0, closed = 0, added_to_do_not_call = 0 } = report?.counts ?? {};
   const changesLeads = updated + reset + closed > 0;
@@ -66,8 +58,8 @@ export function ListUpload({ campaign: { number, settings, lists } }: { campaign
         </div>
       )}
       <Chooser of={upload} hint={t("planFileHelp")}>
-        <TextOption label={t("planListName")} value={name} change={(typed) => setNamed({ file, name: typed })} />
-        <TextOption label={t("planCountryCode")} help={t("planCountryCodeHelp")} value={code} change={setCode} />
+        <TextOption label={t("listName")} value={name} change={(typed) => setNamed({ file, name: typed })} />
+        <TextOption label={t("countryCode")} help={t("planCountryCodeHelp")} value={code} change={setCode} />
         {lists.length > 0 && (
           <ChoiceOption
             label={t("listFileExisting")}
@@ -128,7 +120,7 @@ function Warnings({ report, isConsentNeeded }: { report: Http.ListReport; isCons
 }
 
 function Counts({ report, children }: { report: Http.ListReport; children: ReactElement | false }): ReactElement {
-  const { t, language } = useText();
+  const { t } = useText();
   const { rows = 0, loaded = 0, updated = 0, unchanged = 0 } = report.counts;
   const hasExisting = updated + unchanged > 0;
   const skipped = rows - loaded - updated - unchanged;
@@ -136,17 +128,13 @@ function Counts({ report, children }: { report: Http.ListReport; children: React
     <Sheet data-testid="counts">
       <div className="plan-figures">
         <Figure title={t("planRows")} value={rows} />
-        <Figure title={t(hasExisting ? "listFileNew" : "planLeads")} value={loaded} tone="free" />
+        <Figure title={t(hasExisting ? "new" : "planLeads")} value={loaded} tone="free" />
         {hasExisting && <Figure title={t("listFileUpdated")} value={updated} tone="free" />}
         {hasExisting && <Figure title={t("listFileUnchanged")} value={unchanged} />}
         <Figure title={t("planSkipped")} value={skipped} tone={skipped > 0 ? "talks" : undefined} />
         {children}
       </div>
-      <ul className="plan-notes">
-        {(language === "zh" ? report.notes_zh : report.notes).map((note) => (
-          <li key={note}>{note}</li>
-        ))}
-      </ul>
+      <Notes of={report} />
     </Sheet>
   );
 }
@@ -154,7 +142,7 @@ function Counts({ report, children }: { report: Http.ListReport; children: React
 function Changes({ changes }: { changes: Http.ListLeadChange[] }): ReactElement | null {
   const { t } = useText();
   if (changes.length === 0) return null;
-  const empty = <span className="soft">{t("listFileEmpty")}</span>;
+  const empty = <span className="soft">{t("empty")}</span>;
   const rows = changes.flatMap(({ lead, name, values }) =>
     values.map(({ field, before, after }) => {
       const key = VALUES.get(field);
@@ -170,29 +158,10 @@ function Changes({ changes }: { changes: Http.ListLeadChange[] }): ReactElement 
   );
   return (
     <Sheet title={t("listFileChanges")}>
-      <Table title="listFileChanges" headings={["name", "listFileColumn", "listFileBefore", "listFileAfter"]}>
+      <Table title="listFileChanges" headings={["name", "column", "listFileBefore", "listFileAfter"]}>
         {rows}
       </Table>
     </Sheet>
-  );
-}
-
-function Table({ title, headings, children }: { title: Key; headings: Key[]; children: ReactElement[] }): ReactElement {
-  const { t } = useText();
-  return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: a table that scrolls must be reachable by keyboard.
-    <section className="wide" tabIndex={0} aria-label={t(title)}>
-      <table className="list plan-table">
-        <thead>
-          <tr>
-            {headings.map((key) => (
-              <th key={key}>{t(key)}</th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>{children}</tbody>
-      </table>
-    </section>
   );
 }
 

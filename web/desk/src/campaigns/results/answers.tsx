@@ -18,7 +18,7 @@ export function answersTable(questions: Http.CampaignAnswers[], t: Text["t"]): T
   return {
     name: t("resultsAnswers"),
     columns: [
-      { title: t("resultsQuestion"), kind: "text" },
+      { title: t("question"), kind: "text" },
       { title: t("resultsAnswer"), kind: "text" },
       { title: t("resultsCount"), kind: "count" },
     ],

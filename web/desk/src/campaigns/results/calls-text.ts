@@ -1,14 +1,12 @@
 // The texts of a lead's calls and their corrections, and of the figures that only some campaigns have.
 
 export const campaignCalls = {
-  leadCallsTitle: ["Calls", "通话"],
   leadCallsNone: ["No calls yet", "暂无通话"],
   leadCallsLive: ["In progress", "进行中"],
   leadCallsCounts: ["Counts for the call", "计入本次通话"],
   leadCallsReplaced: ["Replaced", "已被更正"],
   leadCallsCorrectedBy: ["corrected by {who}", "由 {who} 更正"],
   leadCallsAdd: ["Add result", "补录结果"],
-  leadCallsCorrect: ["Correct", "更正"],
   leadCallsCorrectOf: ["Correct the result of {who}", "更正 {who} 的结果"],
   leadCallsPersonal: ["Only this agent calls back", "仅由该坐席回呼"],
   leadCallsOptOutStays: ["The numbers stay on the do-not-call list.", "号码仍保留在禁呼名单中。"],

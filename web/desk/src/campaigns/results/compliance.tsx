@@ -3,15 +3,16 @@
 import { Spin } from "antd";
 import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
-
 import { useFilters } from "../../address";
 import { useText } from "../../context";
+import { Wrong } from "../../orders/parts";
 import { useWords } from "../../orders/words";
 import { Hint, Mark, Sheet, Vacant, When } from "../../parts";
-import { useGet } from "../../query";
+import { useRead } from "../../read";
 import { Chart, type Series } from "../../reports/chart";
 import { periodIn } from "../../reports/period-address";
 import { PeriodFilter } from "../../reports/period-filter";
+import { Facts, Table } from "../parts";
 import "../../reports/reports.css";
 import { written } from "../../reports/table";
 import type { Key } from "../../text";
@@ -19,14 +20,14 @@ import { purposeKey } from "../rules/purposes";
 import { capLines, holidayLines, hourLines, regionLines } from "../rules/summary";
 import { outcomeWords } from "../timeline";
 import { Export } from "./export";
-import { queryOf, REPORTS, share } from "./measures";
+import { SELDOM, share } from "./measures";
 import "./results.css";
 
 export function CampaignCompliance({ campaign }: { campaign: number }): ReactNode {
   const { t } = useText();
   const [filters] = useFilters();
-  const query = queryOf(campaign, periodIn(filters, "thisMonth"));
-  const { answer, error } = useGet<Http.CampaignComplianceReport>(`${REPORTS}/compliance?${query}`);
+  const query = { campaign, ...periodIn(filters, "thisMonth") };
+  const { answer, error } = useRead("GET /reports/campaigns/compliance", { query }, SELDOM);
   const report = answer?.campaigns[0];
   return (
     <div className="stack" data-testid="campaign-compliance">
@@ -35,11 +36,7 @@ export function CampaignCompliance({ campaign }: { campaign: number }): ReactNod
         <Export query={query} sheet="attempts" title="complianceAllAttempts" />
         <Hint>{t("complianceWholeDays")}</Hint>
       </div>
-      {error && (
-        <div role="alert" className="notice">
-          {error}
-        </div>
-      )}
+      <Wrong error={error} />
       {!answer && !error && <Spin />}
       {report && (
         <>
@@ -77,7 +74,15 @@ function Days({ days }: { days: Http.CampaignDay[] }): ReactNode {
     { name: t("resultsAbandonRate"), tone: "accent", values: days.map((day) => share(day.abandoned, day.answered)) },
     { name: t("complianceLimit"), tone: "talks", line: "dashed", values: days.map((day) => day.limit_percent / 100) },
   ];
-  const titles: Key[] = ["resultsAttempts", "ruleCallbacks", "goingOn", "resultsAnswered", "resultsAbandoned"];
+  const titles: Key[] = [
+    "attempts",
+    "callbacks",
+    "goingOn",
+    "answered",
+    "resultsAbandoned",
+    "resultsAbandonRate",
+    "complianceLimit",
+  ];
   return (
     <>
       <Mark tone={above > 0 ? "talks" : "free"}>
@@ -90,41 +95,25 @@ function Days({ days }: { days: Http.CampaignDay[] }): ReactNode {
         height={220}
         written={(value) => written(value, "percent")}
       />
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: A region that scrolls has to be reachable by keyboard. */}
-      <section className="wide" tabIndex={0} aria-label={t("complianceDays")}>
-        <table className="list">
-          <thead>
-            <tr>
-              <th>{t("complianceDay")}</th>
-              {[...titles, "resultsAbandonRate" as const, "complianceLimit" as const].map((title) => (
-                <th key={title} className="number">
-                  {t(title)}
-                </th>
-              ))}
-              <th>{t("state")}</th>
-            </tr>
-          </thead>
-          <tbody>
-            {days.map((day) => (
-              <tr key={day.day}>
-                <th scope="row">{day.day}</th>
-                {(["attempts", "callbacks", "in_progress", "answered", "abandoned"] as const).map((name) => (
-                  <td key={name} className="number">
-                    {written(day[name], "count")}
-                  </td>
-                ))}
-                <td className="number">{written(share(day.abandoned, day.answered), "percent")}</td>
-                <td className="number">{written(day.limit_percent / 100, "percent")}</td>
-                <td>
-                  <Mark tone={day.within_limit ? "free" : "talks"}>
-                    {t(day.within_limit ? "complianceKept" : "complianceExceeded")}
-                  </Mark>
-                </td>
-              </tr>
+      <Table title="complianceDays" headings={["complianceDay", ...titles, "state"]} figures={titles}>
+        {days.map((day) => (
+          <tr key={day.day}>
+            <th scope="row">{day.day}</th>
+            {(["attempts", "callbacks", "in_progress", "answered", "abandoned"] as const).map((name) => (
+              <td key={name} className="number">
+                {written(day[name], "count")}
+              </td>
             ))}
-          </tbody>
-        </table>
-      </section>
+            <td className="number">{written(share(day.abandoned, day.answered), "percent")}</td>
+            <td className="number">{written(day.limit_percent / 100, "percent")}</td>
+            <td>
+              <Mark tone={day.within_limit ? "free" : "talks"}>
+                {t(day.within_limit ? "complianceKept" : "complianceExceeded")}
+              </Mark>
+            </td>
+          </tr>
+        ))}
+      </Table>
     </>
   );
 }
@@ -133,9 +122,15 @@ function RuleSet({ used: { rules, purpose, first_ms, last_ms } }: { used: Http.C
   const text = useText();
   const { t } = text;
   const facts: [Key, ReactNode][] = [
+    [
+      "complianceUsed",
+      <span key="used">
+        <When at={first_ms} /> – <When at={last_ms} />
+      </span>,
+    ],
     ["complianceAsOf", rules.as_of],
     ["rulePurpose", purpose ? t(purposeKey(purpose)) : ""],
-    ["complianceHours", hourLines(text, rules.hours).join("\n")],
+    ["callingHours", hourLines(text, rules.hours).join("\n")],
     ["ruleHolidays", holidayLines(text, rules.holidays).join("\n")],
     ["complianceConsent", t(rules.needs_consent ? "complianceRequired" : "complianceNotRequired")],
     ["ruleRecorded", (rules.recorded_needs_consent ?? []).map((listed) => t(purposeKey(listed))).join(", ")],
@@ -143,7 +138,7 @@ function RuleSet({ used: { rules, purpose, first_ms, last_ms } }: { used: Http.C
     ["compliancePerDay", rules.attempts_per_day || t("complianceNoLimit")],
     ["complianceGap", rules.gap_minutes],
     ["ruleCaps", capLines(text, rules.caps).join("\n")],
-    ["ruleCallbacks", t(rules.callbacks_keep_limits ? "ruleCallbacksKeep" : "ruleCallbacksExempt")],
+    ["callbacks", t(rules.callbacks_keep_limits ? "ruleCallbacksKeep" : "ruleCallbacksExempt")],
     ["ruleRegions", regionLines(text, rules.regions).join("\n")],
     ["resultsAbandonRate", `≤ ${rules.abandon_percent} %`],
     ["complianceConnect", (rules.connect_ms ?? 0) / 1_000],
@@ -155,22 +150,7 @@ function RuleSet({ used: { rules, purpose, first_ms, last_ms } }: { used: Http.C
   return (
     <div className="rule-set">
       <h3>{rules.name}</h3>
-      <dl className="formulas">
-        <div>
-          <dt>{t("complianceUsed")}</dt>
-          <dd>
-            <When at={first_ms} /> – <When at={last_ms} />
-          </dd>
-        </div>
-        {facts
-          .filter(([, value]) => value !== "")
-          .map(([name, value]) => (
-            <div key={name}>
-              <dt>{t(name)}</dt>
-              <dd>{value}</dd>
-            </div>
-          ))}
-      </dl>
+      <Facts className="formulas" of={facts.map(([key, value]) => [t(key), value])} />
     </div>
   );
 }

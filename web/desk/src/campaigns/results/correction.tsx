@@ -1,15 +1,15 @@
 // The dialog in which a manager replaces or supplies an agent's result.
 
-import { App, Checkbox, Form, Input, Modal, Select } from "antd";
-import { type ReactNode, useId, useState } from "react";
+import { App, Button, Checkbox, Input, Modal, Select } from "antd";
+import { type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
-
-import { useDesk } from "../../context";
-import { newId, useWork } from "../../orders/asking";
-import { Wrong } from "../../orders/parts";
+import { FormNotice, useForm } from "../../form";
 import { useWords } from "../../orders/words";
-import { answerOf, draftOf, type ResultDraft, resultOf } from "../agent/result";
-import { type Campaign, type Settings, send } from "../api";
+import type { Call } from "../../routes";
+import { AnswerFields, type DraftProps } from "../agent/answer-fields";
+import { draftOf, type ResultDraft, resultOf } from "../agent/result";
+import type { Campaign, Settings } from "../api";
+import { Labelled } from "../parts";
 import { resultLabel } from "./retired";
 
 interface Props {
@@ -17,16 +17,24 @@ interface Props {
   call: Http.CampaignLeadCall;
   former: Pick<Http.CampaignSavedResult, "agent" | "saved"> & { kind?: Http.CampaignResultKind };
   campaign: Campaign;
-  close: () => void;
 }
 
-export function Correction({ title, call, former, campaign, close }: Props): ReactNode {
-  const { api } = useDesk();
+export function CorrectionButton({ label, ...props }: Props & { label: string }): ReactNode {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <Button size="small" aria-label={props.title} onClick={() => setOpen(true)}>
+        {label}
+      </Button>
+      {isOpen && <Correction {...props} close={() => setOpen(false)} />}
+    </>
+  );
+}
+
+function Correction({ title, call, former, campaign, close }: Props & { close: () => void }): ReactNode {
   const { t, say, shortTime } = useWords();
   const { notification } = App.useApp();
-  const { isBusy, error, does } = useWork();
-  const [draft, setDraft] = useState<ResultDraft>(draftOf(former.saved));
-  const [problem, setProblem] = useState<string>();
+  const form = useForm({ name: `campaign-result.${call.call}.${former.agent}`, saved: draftOf(former.saved), save });
   const settings = { ...campaign.settings };
   const code = former.saved.result;
   // A correction may keep a result that the campaign no longer offers.
@@ -35,19 +43,14 @@ export function Correction({ title, call, former, campaign, close }: Props): Rea
     settings.results = [...settings.results, { code, label, kind: former.kind }];
   }
 
-  async function save(): Promise<void> {
+  async function save(draft: ResultDraft, send: Call): Promise<void> {
     // An unchanged callback keeps its exact time, which may have passed.
     const kept = draft.callback === draftOf(former.saved).callback ? former.saved.callback_ms : undefined;
     const result = resultOf(draft, settings, kept ? kept - 1 : Date.now());
-    if ("problem" in result) return setProblem(t(result.problem, { label: result.label ?? "" }));
+    if ("problem" in result) throw new Error(t(result.problem, { label: result.label ?? "" }));
     if (kept && result.callback_ms) result.callback_ms = kept;
-    const query = new URLSearchParams({ agent: former.agent, command: newId() });
-    const { booked } = await send<Http.CampaignWork>(
-      api,
-      "PUT",
-      `/calls/${encodeURIComponent(call.call)}/result?${query}`,
-      result,
-    );
+    const input = { path: { id: call.call }, query: { agent: former.agent }, json: result };
+    const { booked } = await send("PUT /campaigns/calls/{id}/result", input);
     if (booked?.rule) {
       const values = { who: call.phone, time: shortTime(booked.due_ms ?? 0) };
       const title = t(booked.due_ms ? "leadCallbackMoved" : "leadCallbackNever", values);
@@ -57,91 +60,66 @@ export function Correction({ title, call, former, campaign, close }: Props): Rea
   }
 
   function change(part: Partial<ResultDraft>): void {
-    setDraft({ ...draft, ...part });
-    setProblem(undefined);
+    form.change(part);
+    form.clearError();
+  }
+
+  function cancel(): void {
+    form.discard();
+    close();
   }
 
   return (
-    <Modal open title={title} okText={t("leadSave")} confirmLoading={isBusy} onOk={() => does(save)} onCancel={close}>
-      <Fields settings={settings} draft={draft} change={change} />
-      {former.kind === "do-not-call" && <p>{t("leadCallsOptOutStays")}</p>}
-      {former.kind === "sale" && <p>{t("leadCallsOrderStays")}</p>}
-      {problem && (
-        <div role="alert" className="notice">
-          {problem}
-        </div>
-      )}
-      <Wrong error={error} />
+    <Modal
+      open
+      title={title}
+      okText={t("leadSave")}
+      confirmLoading={form.isBusy}
+      onOk={() => form.submit()}
+      onCancel={cancel}
+    >
+      <div className="stack">
+        <Fields settings={settings} draft={form.value} change={change} />
+        {former.kind === "do-not-call" && <p>{t("leadCallsOptOutStays")}</p>}
+        {former.kind === "sale" && <p>{t("leadCallsOrderStays")}</p>}
+        <FormNotice form={form} />
+      </div>
     </Modal>
   );
 }
 
-interface FieldsProps {
-  settings: Settings;
-  draft: ResultDraft;
-  change: (part: Partial<ResultDraft>) => void;
-}
-
-function Fields({ settings: { results, form }, draft, change }: FieldsProps): ReactNode {
+function Fields({ settings: { results, form }, draft, change }: DraftProps & { settings: Settings }): ReactNode {
   const { t } = useWords();
-  const id = useId();
   const kind = results.find(({ code }) => code === draft.result)?.kind;
-  const answer = (name: string, value: string): void => change({ answers: { ...draft.answers, [name]: value } });
+  const options = results.map(({ code, label }) => ({ value: code, label }));
   return (
-    <Form layout="vertical" component="div">
-      <Form.Item label={t("resultsResult")} htmlFor={id} extra={kind === "do-not-call" && t("leadDoNotCallHint")}>
-        <Select
-          id={id}
-          value={draft.result}
-          options={results.map(({ code, label }) => ({ value: code, label }))}
-          onChange={(result) => change({ result })}
-        />
-      </Form.Item>
+    <>
+      <Labelled label={t("result")} help={kind === "do-not-call" && t("leadDoNotCallHint")}>
+        <Select value={draft.result} options={options} onChange={(result) => change({ result })} />
+      </Labelled>
       {kind === "sale" && (
-        <Form.Item label={t("leadAmount")} htmlFor={`${id}amount`}>
-          <Input
-            id={`${id}amount`}
-            inputMode="decimal"
-            value={draft.amount}
-            onChange={({ target }) => change({ amount: target.value })}
-          />
-        </Form.Item>
+        <Labelled label={t("amount")}>
+          <Input inputMode="decimal" value={draft.amount} onChange={({ target }) => change({ amount: target.value })} />
+        </Labelled>
       )}
       {kind === "callback" && (
-        <Form.Item label={t("leadCallbackAt")} htmlFor={`${id}time`}>
-          <Input
-            id={`${id}time`}
-            type="datetime-local"
-            value={draft.callback}
-            onChange={({ target }) => change({ callback: target.value })}
-          />
+        <>
+          <Labelled label={t("leadCallbackAt")}>
+            <Input
+              type="datetime-local"
+              value={draft.callback}
+              onChange={({ target }) => change({ callback: target.value })}
+            />
+          </Labelled>
           <Checkbox checked={draft.isPersonal} onChange={({ target }) => change({ isPersonal: target.checked })}>
             {t("leadCallsPersonal")}
           </Checkbox>
-        </Form.Item>
+        </>
       )}
-      {form.map(({ name, label, choices = [] }) => (
-        <Form.Item key={name} label={label} htmlFor={`${id}-${name}`}>
-          {choices.length > 0 ? (
-            <Select<string | null>
-              id={`${id}-${name}`}
-              allowClear
-              value={answerOf(draft, name) || null}
-              options={choices.map((value) => ({ value }))}
-              onChange={(choice) => answer(name, choice ?? "")}
-            />
-          ) : (
-            <Input
-              id={`${id}-${name}`}
-              value={answerOf(draft, name)}
-              onChange={({ target }) => answer(name, target.value)}
-            />
-          )}
-        </Form.Item>
-      ))}
-      <Form.Item label={t("note")} htmlFor={`${id}note`}>
-        <Input.TextArea id={`${id}note`} value={draft.note} onChange={({ target }) => change({ note: target.value })} />
-      </Form.Item>
-    </Form>
+      <AnswerFields form={form} draft={draft} change={change} />
+      <Labelled label={t("note")}>
+        <Input.TextArea value={draft.note} onChange={({ target }) => change({ note: target.value })} />
+      </Labelled>
+    </>
   );
 }

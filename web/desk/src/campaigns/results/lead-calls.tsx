@@ -1,35 +1,27 @@
 // A lead's calls for managers, with each agent's result and its earlier versions.
 
-import { Button, Spin } from "antd";
-import { type ReactNode, useState } from "react";
+import { Spin } from "antd";
+import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
-
 import { linkTo } from "../../address";
-import { useDesk } from "../../context";
-import { useShown } from "../../desk";
-import { nameIn } from "../../house";
+import { useNames } from "../../names";
+import { Wrong } from "../../orders/parts";
 import { useWords } from "../../orders/words";
 import { Hint, Mark, Sheet, When } from "../../parts";
-import { useGet } from "../../query";
+import { useRead } from "../../read";
 import { typedMoney } from "../../sales/money";
-import { CAMPAIGNS, type Campaign } from "../api";
+import { type Campaign, useCampaign } from "../api";
 import { answerWords, outcomeWords } from "../timeline";
-import { Correction } from "./correction";
+import { CorrectionButton } from "./correction";
 import "./results.css";
-import { resultLabel } from "./retired";
+import { questionText, resultLabel } from "./retired";
 
 export function LeadCalls({ campaign, lead }: { campaign: number; lead: number }): ReactNode {
   const { t } = useWords();
-  const { answer, error } = useGet<Http.CampaignLeadCalls>(`${CAMPAIGNS}/${campaign}/leads/${lead}/calls`, {
-    after: ({ subject, about, what }) => subject === "campaigns" && about === campaign && what === "progress",
-  });
+  const { answer, error } = useRead("GET /campaigns/{campaign}/leads/{lead}/calls", { path: { campaign, lead } });
   return (
-    <Sheet title={t("leadCallsTitle")} data-testid="lead-calls">
-      {error && (
-        <div role="alert" className="notice">
-          {error}
-        </div>
-      )}
+    <Sheet title={t("calls")} data-testid="lead-calls">
+      <Wrong error={error} />
       {!answer && !error && <Spin />}
       {answer?.calls.length === 0 && <Hint>{t("leadCallsNone")}</Hint>}
       {answer?.calls.map((call) => (
@@ -41,9 +33,10 @@ export function LeadCalls({ campaign, lead }: { campaign: number; lead: number }
 
 function Call({ call, isElsewhere }: { call: Http.CampaignLeadCall; isElsewhere: boolean }): ReactNode {
   const { t, say } = useWords();
-  const house = useShown(useDesk().directory.house);
-  const campaign = useGet<Campaign>(`${CAMPAIGNS}/${call.campaign}`).answer;
+  const nameOf = useNames();
+  const campaign = useCampaign(call.campaign).answer;
   const owing = call.results.every(({ agent }) => agent !== call.agent) && call.agent;
+  const add = t("leadCallsAdd");
   const ofSurvey = Object.entries(call.answers).filter(([name]) =>
     call.results.every(({ saved }) => !Object.hasOwn(saved.answers ?? {}, name)),
   );
@@ -56,9 +49,15 @@ function Call({ call, isElsewhere }: { call: Http.CampaignLeadCall; isElsewhere:
         <b>{call.outcome ? say(outcomeWords(call.outcome)) : t("leadCallsLive")}</b>
         <span className="soft">{call.phone}</span>
         {isElsewhere && <span>{campaign?.settings.name}</span>}
-        {owing && <span>{nameIn(house, owing)}</span>}
+        {owing && <span>{nameOf("person", owing)}</span>}
         {campaign && owing && call.outcome === "connected" && (
-          <AddResult call={call} agent={owing} campaign={campaign} />
+          <CorrectionButton
+            label={add}
+            title={add}
+            call={call}
+            former={{ agent: owing, saved: { result: "" } }}
+            campaign={campaign}
+          />
         )}
       </div>
       <Answers answers={ofSurvey} campaign={campaign} />
@@ -66,30 +65,6 @@ function Call({ call, isElsewhere }: { call: Http.CampaignLeadCall; isElsewhere:
         <Result key={call.results.indexOf(result)} call={call} result={result} campaign={campaign} />
       ))}
     </div>
-  );
-}
-
-function AddResult({
-  call,
-  agent,
-  campaign,
-}: {
-  call: Http.CampaignLeadCall;
-  agent: string;
-  campaign: Campaign;
-}): ReactNode {
-  const title = useWords().t("leadCallsAdd");
-  const [isOpen, setOpen] = useState(false);
-  const former = { agent, saved: { result: "" } };
-  return (
-    <>
-      <Button size="small" onClick={() => setOpen(true)}>
-        {title}
-      </Button>
-      {isOpen && (
-        <Correction title={title} call={call} former={former} campaign={campaign} close={() => setOpen(false)} />
-      )}
-    </>
   );
 }
 
@@ -101,17 +76,18 @@ interface ResultProps {
 
 function Result({ call, result, campaign }: ResultProps): ReactNode {
   const { t } = useWords();
-  const house = useShown(useDesk().directory.house);
-  const [isOpen, setOpen] = useState(false);
+  const nameOf = useNames();
   const { agent, saved, saved_by, is_current, decides } = result;
+  // The call's amount follows its sales orders.
+  const amount = decides ? call.amount : saved.amount;
   const isCorrection = call.results.find((other) => other.agent === agent) !== result;
-  const author = t(isCorrection ? "leadCallsCorrectedBy" : "leadCallsAddedBy", { who: nameIn(house, saved_by) });
-  const title = t("leadCallsCorrectOf", { who: nameIn(house, agent) });
+  const author = t(isCorrection ? "leadCallsCorrectedBy" : "leadCallsAddedBy", { who: nameOf("person", saved_by) });
+  const title = t("leadCallsCorrectOf", { who: nameOf("person", agent) });
   return (
     <div className={is_current ? "lead-call-result" : "lead-call-result soft"}>
       <div className="row">
-        <b>{campaign ? resultLabel(campaign, saved.result) : saved.result}</b>
-        {typeof saved.amount === "number" && <span>{typedMoney(saved.amount)}</span>}
+        <b>{campaign && resultLabel(campaign, saved.result)}</b>
+        {typeof amount === "number" && <span>{typedMoney(amount)}</span>}
         {saved.callback_ms && (
           <span>
             <When at={saved.callback_ms} /> {saved.callback_phone}
@@ -121,30 +97,26 @@ function Result({ call, result, campaign }: ResultProps): ReactNode {
         {decides && call.results.some((other) => other.agent !== agent) && (
           <Mark tone="free">{t("leadCallsCounts")}</Mark>
         )}
-        {is_current && (
-          <Button size="small" aria-label={title} disabled={!campaign} onClick={() => setOpen(true)}>
-            {t("leadCallsCorrect")}
-          </Button>
+        {is_current && campaign && (
+          <CorrectionButton label={t("correct")} title={title} call={call} former={result} campaign={campaign} />
         )}
       </div>
       <div className="soft small">
-        {nameIn(house, agent)} · {(isCorrection || saved_by !== agent) && `${author} · `}
+        {nameOf("person", agent)} · {(isCorrection || saved_by !== agent) && `${author} · `}
         <When at={result.at_ms} />
       </div>
       <Answers answers={Object.entries(saved.answers ?? {})} campaign={campaign} />
       {saved.note && <div>{saved.note}</div>}
-      {isOpen && campaign && (
-        <Correction title={title} call={call} former={result} campaign={campaign} close={() => setOpen(false)} />
-      )}
     </div>
   );
 }
 
 function Answers({ answers, campaign }: { answers: [string, string][]; campaign: Campaign | undefined }): ReactNode {
   const { say } = useWords();
-  return answers.map(([name, answer]) => (
-    <div key={name}>
-      {say(answerWords(name, answer, campaign?.settings.form.find((field) => field.name === name)?.label))}
-    </div>
-  ));
+  return (
+    campaign &&
+    answers.map(([name, answer]) => (
+      <div key={name}>{say(answerWords(name, answer, questionText(campaign, name)))}</div>
+    ))
+  );
 }

@@ -2,16 +2,13 @@
 
 import type { Http } from "tandem-client";
 
-import type { Period } from "../../reports/figures";
 import type { Figures } from "../../reports/table";
+import type { Key } from "../../text";
 
-export const REPORTS = "/api/v1/reports/campaigns";
+type Sums = Http.CampaignFigures;
 
-/** The query that chooses a campaign, or all, and a period, or any time. */
-export function queryOf(campaign: number | undefined, period: Period | undefined): string {
-  const values = Object.entries({ campaign, ...period }).filter(([, value]) => value !== undefined);
-  return String(new URLSearchParams(values.map(([name, value]) => [name, String(value)])));
-}
+/** Reports count rows, and a running campaign changes all the time. */
+export const SELDOM = { throttleMs: 10_000 };
 
 export function share(part: number, whole: number): number | undefined {
   return whole > 0 ? part / whole : undefined;
@@ -32,100 +29,54 @@ const OCCASIONAL = [
   "onTime",
 ] as const;
 
-export type MeasureName =
-  | (typeof OCCASIONAL)[number]
-  | "attempts"
-  | "answered"
-  | "answerRate"
-  | "reached"
-  | "sold"
-  | "conversion"
-  | "amount"
-  | "cost"
-  | "costPerSale"
-  | "abandoned"
-  | "abandonRate"
-  | "talk";
+export type MeasureName = keyof typeof ALL;
 
 /** Figures that agentless campaigns seldom have. */
 const OF_AGENTS: MeasureName[] = ["sold", "conversion", "amount", "costPerSale", "abandoned", "abandonRate", "talk"];
 
-export const FIGURES: Figures<Http.CampaignFigures, MeasureName> = {
-  measures: {
-    attempts: { of: (sums) => sums.attempts, kind: "count" },
-    answered: { of: (sums) => sums.answered, kind: "count" },
-    answerRate: { of: (sums) => share(sums.answered, sums.attempts), kind: "percent" },
-    reached: { of: (sums) => sums.reached, kind: "count" },
-    completed: { of: (sums) => sums.completed, kind: "count" },
-    partial: { of: (sums) => sums.partial, kind: "count" },
-    notHeard: { of: (sums) => sums.not_heard, kind: "count" },
-    transferred: { of: (sums) => sums.transferred, kind: "count" },
-    handedOver: { of: (sums) => sums.handed_over, kind: "count" },
-    sold: { of: (sums) => sums.sold, kind: "count" },
-    conversion: { of: (sums) => share(sums.sold, sums.reached + sums.returned), kind: "percent" },
-    amount: { of: (sums) => sums.amount / 100, kind: "money" },
-    cost: { of: (sums) => sums.cost / 100, kind: "money" },
-    costPerSale: { of: (sums) => share(sums.cost / 100, sums.sold), kind: "money" },
-    abandoned: { of: (sums) => sums.abandoned, kind: "count" },
-    abandonRate: { of: (sums) => share(sums.abandoned, sums.answered), kind: "percent" },
-    talk: { of: (sums) => sums.talk_ms / 1_000, kind: "seconds" },
-    notDialed: { of: (sums) => sums.not_dialed, kind: "count" },
-    returned: { of: (sums) => sums.returned, kind: "count" },
-    returnedSold: { of: (sums) => sums.returned_sold, kind: "count" },
-    passedOn: { of: (sums) => sums.passed_on, kind: "count" },
-    callbacks: { of: (sums) => sums.callbacks, kind: "count" },
-    onTime: { of: (sums) => share(sums.callbacks_on_time, sums.callbacks), kind: "percent" },
-  },
-  titles: {
-    attempts: "resultsAttempts",
-    answered: "resultsAnswered",
-    answerRate: "resultsAnswerRate",
-    reached: "resultsReached",
-    sold: "resultsSold",
-    conversion: "resultsConversion",
-    amount: "resultsAmount",
-    cost: "resultsCost",
-    costPerSale: "resultsCostPerSale",
-    handedOver: "resultsHandedOver",
-    abandoned: "resultsAbandoned",
-    abandonRate: "resultsAbandonRate",
-    talk: "talkTime",
-    notDialed: "resultsNotDialed",
-    returned: "resultsReturned",
-    returnedSold: "resultsReturnedSold",
-    completed: "resultsCompleted",
-    transferred: "resultsTransferred",
-    notHeard: "resultsNotHeard",
-    partial: "resultsPartial",
-    passedOn: "resultsPassedOn",
-    callbacks: "resultsCallbacks",
-    onTime: "resultsOnTime",
-  },
-  helps: {
-    attempts: "resultsAttemptsHelp",
-    answered: "resultsAnsweredHelp",
-    answerRate: "resultsAnswerRateHelp",
-    reached: "resultsReachedHelp",
-    sold: "resultsSoldHelp",
-    conversion: "resultsConversionHelp",
-    amount: "resultsAmountHelp",
-    cost: "resultsCostHelp",
-    costPerSale: "resultsCostPerSaleHelp",
-    handedOver: "resultsHandedOverHelp",
-    abandoned: "resultsAbandonedHelp",
-    abandonRate: "resultsAbandonRateHelp",
-    talk: "resultsTalkHelp",
-    notDialed: "resultsNotDialedHelp",
-    returned: "resultsReturnedHelp",
-    returnedSold: "resultsReturnedSoldHelp",
-    completed: "resultsCompletedHelp",
-    transferred: "resultsTransferredHelp",
-    notHeard: "resultsNotHeardHelp",
-    partial: "resultsPartialHelp",
-    passedOn: "resultsPassedOnHelp",
-    callbacks: "resultsCallbacksHelp",
-    onTime: "resultsOnTimeHelp",
-  },
+type Measure = Figures<Sums, string>["measures"][string];
+type Figure = [title: Key, help: Key, kind: Measure["kind"], of: Measure["of"]];
+
+const ALL = {
+  attempts: ["attempts", "resultsAttemptsHelp", "count", (of) => of.attempts],
+  answered: ["answered", "resultsAnsweredHelp", "count", (of) => of.answered],
+  answerRate: ["resultsAnswerRate", "resultsAnswerRateHelp", "percent", (of) => share(of.answered, of.attempts)],
+  reached: ["resultsReached", "resultsReachedHelp", "count", (of) => of.reached],
+  completed: ["resultsCompleted", "resultsCompletedHelp", "count", (of) => of.completed],
+  partial: ["resultsPartial", "resultsPartialHelp", "count", (of) => of.partial],
+  notHeard: ["resultsNotHeard", "resultsNotHeardHelp", "count", (of) => of.not_heard],
+  transferred: ["resultsTransferred", "resultsTransferredHelp", "count", (of) => of.transferred],
+  handedOver: ["resultsHandedOver", "resultsHandedOverHelp", "count", (of) => of.handed_over],
+  sold: ["resultsSold", "resultsSoldHelp", "count", (of) => of.sold],
+  conversion: [
+    "resultsConversion",
+    "resultsConversionHelp",
+    "percent",
+    (of) => share(of.sold, of.reached + of.returned),
+  ],
+  amount: ["resultsAmount", "resultsAmountHelp", "money", (of) => of.amount / 100],
+  cost: ["resultsCost", "resultsCostHelp", "money", (of) => of.cost / 100],
+  costPerSale: ["resultsCostPerSale", "resultsCostPerSaleHelp", "money", (of) => share(of.cost / 100, of.sold)],
+  abandoned: ["resultsAbandoned", "resultsAbandonedHelp", "count", (of) => of.abandoned],
+  abandonRate: ["resultsAbandonRate", "resultsAbandonRateHelp", "percent", (of) => share(of.abandoned, of.answered)],
+  talk: ["talkTime", "resultsTalkHelp", "seconds", (of) => of.talk_ms / 1_000],
+  notDialed: ["resultsNotDialed", "resultsNotDialedHelp", "count", (of) => of.not_dialed],
+  returned: ["resultsReturned", "resultsReturnedHelp", "count", (of) => of.returned],
+  returnedSold: ["resultsReturnedSold", "resultsReturnedSoldHelp", "count", (of) => of.returned_sold],
+  passedOn: ["resultsPassedOn", "resultsPassedOnHelp", "count", (of) => of.passed_on],
+  callbacks: ["resultsCallbacks", "resultsCallbacksHelp", "count", (of) => of.callbacks],
+  onTime: ["resultsOnTime", "resultsOnTimeHelp", "percent", (of) => share(of.callbacks_on_time, of.callbacks)],
+} satisfies Record<string, Figure>;
+
+function each<T>(pick: (figure: Figure) => T): Record<MeasureName, T> {
+  const entries = Object.entries(ALL).map(([name, figure]) => [name, pick(figure)]);
+  return Object.fromEntries(entries);
+}
+
+export const FIGURES: Figures<Sums, MeasureName> = {
+  titles: each(([title]) => title),
+  helps: each(([, help]) => help),
+  measures: each(([, , kind, of]) => ({ kind, of })),
 };
 
 /** The figures above the chart. */

@@ -3,15 +3,13 @@
 import { Segmented, Spin } from "antd";
 import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
-
 import { linkTo, useFilters } from "../../address";
-import { useDesk } from "../../context";
-import { useShown } from "../../desk";
 import { ExportButton } from "../../export-button";
-import { nameIn } from "../../house";
+import { useNames } from "../../names";
+import { Wrong } from "../../orders/parts";
 import { useWords } from "../../orders/words";
 import { Hint, Sheet, Vacant } from "../../parts";
-import { useGet } from "../../query";
+import { useRead } from "../../read";
 import { Chart, type Series } from "../../reports/chart";
 import { periodIn } from "../../reports/period-address";
 import { PeriodFilter } from "../../reports/period-filter";
@@ -23,25 +21,22 @@ import "../texts";
 import { ASKED_FOR_PERSON, answerWords, outcomeWords } from "../timeline";
 import { Answers, answersTable } from "./answers";
 import { Export } from "./export";
-import { FIGURES, figuresFor, hourText, type MeasureName, queryOf, REPORTS, totalsFor } from "./measures";
+import { FIGURES, figuresFor, hourText, type MeasureName, SELDOM, totalsFor } from "./measures";
 
 const GROUPINGS = {
   campaign: "resultsCampaign",
-  list: "resultsList",
+  list: "list",
   agent: "agent",
   hour: "resultsHour",
   day: "resultsDay",
-  script: "resultsScript",
+  script: "script",
   outcome: "resultsOutcome",
-  result: "resultsResult",
+  result: "result",
 } as const satisfies Record<string, Key>;
 type Grouping = keyof typeof GROUPINGS;
 
 /** More bars than this cannot be read. */
 const BARS_MAX = 24;
-
-/** Reports count rows, so an open page asks again only this often. */
-const EVERY_MS = 30_000;
 
 interface Props {
   campaign?: number;
@@ -55,12 +50,11 @@ export function CampaignResults({ campaign, isAgentless = false }: Props): React
   const by = groupings.find((by) => by === filters["by"]) ?? (campaign ? "list" : "campaign");
   const totals = totalsFor(isAgentless);
   const measure = totals.find((name) => name === filters["measure"]) ?? "attempts";
-  const query = queryOf(campaign, periodIn(filters, "thisMonth"));
-  const options = { everyMs: EVERY_MS };
-  const report = useGet<Http.CampaignReport>(`${REPORTS}?${query}&by=${by}`, options);
-  const hours = useGet<Http.CampaignReport>(`${REPORTS}?${query}&by=hour`, options);
-  const answers = useGet<Http.CampaignAnswerReport>(campaign ? `${REPORTS}/answers?${query}` : undefined, options);
-  const own = useGet<Http.CampaignReport>(campaign && !isAgentless ? `${REPORTS}?${query}&by=campaign` : undefined);
+  const query = { campaign: campaign ?? null, ...periodIn(filters, "thisMonth") };
+  const report = useRead("GET /reports/campaigns", { query: { ...query, by } }, SELDOM);
+  const hours = useRead("GET /reports/campaigns", { query: { ...query, by: "hour" } }, SELDOM);
+  const answers = useRead("GET /reports/campaigns/answers", campaign ? { query } : undefined, SELDOM);
+  const own = useRead("GET /reports/campaigns", campaign && !isAgentless ? { query } : undefined, SELDOM);
   const limit = own.answer?.groups[0]?.limit_percent;
   const lines = useLines(report.answer, by);
   const total = report.answer?.total;
@@ -97,11 +91,7 @@ export function CampaignResults({ campaign, isAgentless = false }: Props): React
         <ExportButton name={t("resultsTitle")} disabled={lines.length === 0} file={toExcel} />
         <Export query={query} sheet="calls" title="resultsAllCalls" />
       </div>
-      {error && (
-        <div role="alert" className="notice">
-          {error}
-        </div>
-      )}
+      <Wrong error={error} />
       {!total && !error && <Spin />}
       {total && lines.length === 0 && (
         <Sheet>
@@ -139,17 +129,17 @@ export function CampaignResults({ campaign, isAgentless = false }: Props): React
 
 function useLines(report: Http.CampaignReport | undefined, by: Grouping): Line<Http.CampaignGroup>[] {
   const { t, say } = useWords();
-  const house = useShown(useDesk().directory.house);
-  function nameOf({ key, name }: Http.CampaignGroup): string {
+  const nameOf = useNames();
+  function titleOf({ key, name }: Http.CampaignGroup): string {
     if (by === "hour") return hourText(key);
     if (by === "script") return t("resultsScriptVersion", { campaign: name ?? "", version: key.split(".")[1] ?? "" });
     if (by === "outcome") return say(outcomeWords(key));
-    if (by === "agent") return key ? nameIn(house, key) : t("resultsNoAgent");
+    if (by === "agent") return key ? nameOf("person", key) : t("resultsNoAgent");
     return name ?? (key || t("resultsNoResult"));
   }
   return (report?.groups ?? []).map((group) => ({
     key: group.key,
-    name: nameOf(group),
+    name: titleOf(group),
     link: by === "campaign" ? `${linkTo.campaign(group.key)}/results` : undefined,
     sums: group,
   }));

@@ -13,6 +13,11 @@ export function resultLabel(campaign: Campaign, code: string): string {
   return allResults(campaign).find((result) => result.code === code)?.label ?? code;
 }
 
+/** The text of a question or the label of a form field. Only its name is left of one that was removed. */
+export function questionText({ settings: { questions, form } }: Campaign, name: string): string {
+  return questions.find((one) => one.name === name)?.text ?? form.find((one) => one.name === name)?.label ?? name;
+}
+
 /** The options of a picker. A retired result is marked, because a present one may have the same label. */
 export function resultChoices(
   campaign: Campaign,

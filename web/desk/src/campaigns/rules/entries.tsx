@@ -3,30 +3,25 @@
 import { Button, Input, Popconfirm } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { linkTo } from "../../address";
 import { useDesk, useText } from "../../context";
-import { useShown } from "../../desk";
 import { ExportButton } from "../../export-button";
-import { nameIn } from "../../house";
-import { useWork } from "../../orders/asking";
+import { useNames } from "../../names";
 import { Wrong } from "../../orders/parts";
 import { Hint, Sheet, When } from "../../parts";
-import { useGet } from "../../query";
+import { useRead } from "../../read";
 import { roleIn } from "../../rights";
-import { CAMPAIGNS, POLL_MS, send } from "../api";
+import { useWrite } from "../../write";
+import { Table } from "../parts";
 import { purposeKey } from "./purposes";
-
-const PATH = `${CAMPAIGNS}/do-not-call`;
 
 export function DoNotCallEntries(): ReactElement {
   const { api } = useDesk();
-  const { t } = useText();
+  const { t, language } = useText();
   const [{ prefix, pages }, setPlace] = useState({ prefix: "", pages: [] as string[] });
-  const query = new URLSearchParams({ prefix, after: pages.at(-1) ?? "" });
-  const { answer, error } = useGet<Http.DoNotCallPage>(`${PATH}?${query}`, { everyMs: POLL_MS });
+  const { answer, error } = useRead("GET /campaigns/do-not-call", { query: { prefix, after: pages.at(-1) ?? "" } });
   const { items = [], next } = answer ?? {};
-  const file = (): Promise<Blob> => api.file(`${PATH}/export?${new URLSearchParams({ prefix })}`);
+  const file = (): Promise<Blob> => api.download("GET /campaigns/do-not-call/export", { query: { prefix, language } });
   return (
     <Sheet
       title={t("ruleEntries")}
@@ -45,31 +40,22 @@ export function DoNotCallEntries(): ReactElement {
         <Wrong error={error} />
         {answer && items.length === 0 && <Hint>{t("ruleNoEntries")}</Hint>}
         {items.length > 0 && (
-          <div className="wide">
-            <table className="list">
-              <thead>
-                <tr>
-                  {(["planPhone", "ruleAppliesTo", "ruleAdded", "planDncSource"] as const).map((key) => (
-                    <th key={key}>{t(key)}</th>
-                  ))}
-                  <td />
-                </tr>
-              </thead>
-              <tbody>
-                {items.map((entry) => (
-                  <Entry key={`${entry.phone} ${entry.purpose}`} entry={entry} />
-                ))}
-              </tbody>
-            </table>
-          </div>
+          <Table
+            title="ruleEntries"
+            headings={["planPhone", "ruleAppliesTo", "ruleAdded", "planDncSource", <td key="do" />]}
+          >
+            {items.map((entry) => (
+              <Entry key={`${entry.phone} ${entry.purpose}`} entry={entry} />
+            ))}
+          </Table>
         )}
         {(next || pages.length > 0) && (
           <div className="row">
             <Button disabled={pages.length === 0} onClick={() => setPlace({ prefix, pages: pages.slice(0, -1) })}>
-              {t("rulePrevious")}
+              {t("previousPage")}
             </Button>
             <Button disabled={!next} onClick={() => next && setPlace({ prefix, pages: [...pages, next] })}>
-              {t("ruleNext")}
+              {t("nextPage")}
             </Button>
           </div>
         )}
@@ -79,20 +65,19 @@ export function DoNotCallEntries(): ReactElement {
 }
 
 function Entry({ entry: { phone, purpose, at_ms, added_by, source } }: { entry: Http.DoNotCallEntry }): ReactElement {
-  const { api, person, directory } = useDesk();
+  const { person } = useDesk();
   const { t } = useText();
-  const house = useShown(directory.house);
-  const { error, does } = useWork();
+  const nameOf = useNames();
+  const { run } = useWrite();
   const call = /^call ([\da-f]{16})$/.exec(source)?.[1];
-  const remove = (): Promise<void> =>
-    send(api, "DELETE", `/do-not-call/${encodeURIComponent(phone)}?only=${purpose ?? "all"}`);
+  const input = { path: { phone }, query: { only: purpose ?? "all" } };
   return (
     <tr>
       <th scope="row">{phone}</th>
       <td>{t(purposeKey(purpose))}</td>
       <td>
         <When at={at_ms} />
-        {added_by && ` · ${nameIn(house, added_by)}`}
+        {added_by && ` · ${nameOf("person", added_by)}`}
       </td>
       <td>{call ? <a href={linkTo.call(call)}>{t("ruleInCall")}</a> : source}</td>
       <td>
@@ -102,14 +87,13 @@ function Entry({ entry: { phone, purpose, at_ms, added_by, source } }: { entry: 
             description={t("planDncRemoveHelp")}
             okText={t("remove")}
             okButtonProps={{ danger: true }}
-            onConfirm={() => does(remove)}
+            onConfirm={() => run((send) => send("DELETE /campaigns/do-not-call/{phone}", input))}
           >
             <Button size="small" aria-label={`${t("remove")} ${phone} ${t(purposeKey(purpose))}`}>
               {t("remove")}
             </Button>
           </Popconfirm>
         )}
-        <Wrong error={error} />
       </td>
     </tr>
   );

@@ -5,19 +5,19 @@
 import "./rules.css";
 
 import { Button, Checkbox, Input, InputNumber, Select } from "antd";
-import { type ReactElement, type ReactNode, useId } from "react";
+import type { ReactElement, ReactNode } from "react";
 import type { Http } from "tandem-client";
-
 import { useText } from "../../context";
 import type { Key } from "../../text";
+import { Labelled } from "../parts";
 import { valueAt } from "../planner/fields";
-import { Field, Group, useForm } from "../planner/inputs";
+import { Field, Group, useSettings } from "../planner/inputs";
 import { usePurposes } from "./purposes";
 import { weekdays } from "./summary";
 
 export function RuleFields(): ReactElement {
   const { t } = useText();
-  const { values, change } = useForm();
+  const { values, change } = useSettings();
   const regions = useList("rules.regions");
   return (
     <>
@@ -50,7 +50,7 @@ export function RuleFields(): ReactElement {
 }
 
 function useList(at: string): { paths: string[]; add: (row: object) => void; remove: (place: number) => void } {
-  const { values, change } = useForm();
+  const { values, change } = useSettings();
   const rows = (valueAt(values, at) ?? []) as object[];
   return {
     paths: rows.map((_, place) => `${at}.${place}`),
@@ -59,45 +59,43 @@ function useList(at: string): { paths: string[]; add: (row: object) => void; rem
   };
 }
 
-function Labelled({ label, input }: { label: string; input: (id: string) => ReactNode }): ReactElement {
-  const id = useId();
-  return (
-    <div className="plan-field">
-      <label htmlFor={id}>{label}</label>
-      {input(id)}
-    </div>
-  );
-}
-
 /** Hours may be left out, which means no calls. */
-function TextCell({ at, label, isHours = false }: { at: string; label: string; isHours?: boolean }): ReactElement {
+export function TextCell({
+  at,
+  label,
+  isHours = false,
+}: {
+  at: string;
+  label: string;
+  isHours?: boolean;
+}): ReactElement {
   const { t } = useText();
-  const { values, change } = useForm();
-  const input = (id: string): ReactNode => (
-    <Input
-      id={id}
-      autoComplete="off"
-      placeholder={isHours ? t("planNoCalls") : ""}
-      value={String(valueAt(values, at) ?? "")}
-      onChange={({ target }) => change(at, target.value || (isHours ? undefined : ""))}
-    />
+  const { values, change } = useSettings();
+  return (
+    <Labelled label={label}>
+      <Input
+        autoComplete="off"
+        placeholder={isHours ? t("planNoCalls") : ""}
+        value={String(valueAt(values, at) ?? "")}
+        onChange={({ target }) => change(at, target.value || (isHours ? undefined : ""))}
+      />
+    </Labelled>
   );
-  return <Labelled label={label} input={input} />;
 }
 
 function NumberCell({ at, label, max }: { at: string; label: string; max: number }): ReactElement {
-  const { values, change } = useForm();
-  const input = (id: string): ReactNode => (
-    <InputNumber
-      id={id}
-      min={1}
-      max={max}
-      precision={0}
-      value={valueAt(values, at) as number}
-      onChange={(value) => value && change(at, value)}
-    />
+  const { values, change } = useSettings();
+  return (
+    <Labelled label={label}>
+      <InputNumber
+        min={1}
+        max={max}
+        precision={0}
+        value={valueAt(values, at) as number}
+        onChange={(value) => value && change(at, value)}
+      />
+    </Labelled>
   );
-  return <Labelled label={label} input={input} />;
 }
 
 interface ListProps {
@@ -143,7 +141,7 @@ function Holidays({ at }: { at: string }): ReactElement {
   const { t } = useText();
   const row = (path: string): ReactNode => (
     <>
-      <TextCell at={`${path}.date`} label={t("ruleDate")} />
+      <TextCell at={`${path}.date`} label={t("date")} />
       <TextCell at={`${path}.name`} label={t("ruleHolidayName")} />
       <TextCell at={`${path}.hours`} label={t("ruleHolidayHours")} isHours />
     </>
@@ -153,12 +151,11 @@ function Holidays({ at }: { at: string }): ReactElement {
 
 function Region({ at, name, remove }: { at: string; name: string; remove: () => void }): ReactElement {
   const { t, language } = useText();
-  const { values, change } = useForm();
+  const { values, change } = useSettings();
   const { regions = [], hours = {}, needs_consent = false } = valueAt(values, at) as Http.RegionalRules;
   const hasHours = Object.keys(hours).length > 0;
-  const codes = (id: string): ReactNode => (
+  const codes = (
     <Select
-      id={id}
       mode="tags"
       open={false}
       suffixIcon={null}
@@ -169,7 +166,7 @@ function Region({ at, name, remove }: { at: string; name: string; remove: () => 
   );
   return (
     <fieldset className="rule-region stack" aria-label={name}>
-      <Labelled label={t("ruleRegionCodes")} input={codes} />
+      <Labelled label={t("ruleRegionCodes")}>{codes}</Labelled>
       <div className="row">
         <Checkbox checked={needs_consent} onChange={({ target }) => change(`${at}.needs_consent`, target.checked)}>
           {t("ruleRegionConsent")}

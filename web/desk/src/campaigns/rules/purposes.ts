@@ -5,7 +5,7 @@ import type { Http } from "tandem-client";
 import { useText } from "../../context";
 import type { Key } from "../../text";
 
-const PURPOSES: Record<Http.CallPurpose, Key> = {
+export const PURPOSES: Record<Http.CallPurpose, Key> = {
   marketing: "ruleMarketing",
   survey: "ruleSurvey",
   collections: "ruleCollections",

@@ -4,9 +4,9 @@ import type { Http } from "tandem-client";
 
 import type { Text } from "../../context";
 
-/** The keys of the weekdays, with their short names. */
-export function weekdays(language: string): [key: string, name: string][] {
-  const names = new Intl.DateTimeFormat(language, { weekday: "short" });
+/** The keys of the weekdays, with their names. */
+export function weekdays(language: string, weekday: "short" | "long" = "short"): [key: string, name: string][] {
+  const names = new Intl.DateTimeFormat(language, { weekday });
   // 1 January 2024 was a Monday.
   return ["mon", "tue", "wed", "thu", "fri", "sat", "sun"].map((key, place) => [
     key,

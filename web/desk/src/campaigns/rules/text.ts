@@ -13,7 +13,6 @@ export const ruleTexts = {
     "Covers agentless calls and mailbox messages. A campaign without a purpose counts as each of them.",
     "包括无坐席呼叫和语音信箱留言。未设置用途的活动视为属于每一种用途。",
   ],
-  ruleCallbacks: ["Callbacks", "预约回呼"],
   ruleCallbacksKeep: [
     "Callbacks also keep the gap and the attempts per lead",
     "预约回呼也受呼叫间隔和每位客户次数的限制",
@@ -25,7 +24,6 @@ export const ruleTexts = {
     "仅一次：2027-02-06。每年：01-01、10-01..10-03、11-thu-4、05-mon-last 或 easter+1。",
   ],
   ruleAddHoliday: ["Add holiday", "添加节假日"],
-  ruleDate: ["Date", "日期"],
   ruleHolidayName: ["Holiday", "节日名称"],
   ruleHolidayHours: ["Hours", "时段"],
   ruleCaps: ["Caps over several days", "多日次数上限"],
@@ -52,8 +50,6 @@ export const ruleTexts = {
   ruleNoEntries: ["No numbers found.", "没有找到号码。"],
   ruleAdded: ["Added", "添加时间"],
   ruleInCall: ["In a call", "通话中提出"],
-  rulePrevious: ["Previous page", "上一页"],
-  ruleNext: ["Next page", "下一页"],
   ruleRemoveAsk: ["Remove this entry for {phone}?", "移除 {phone} 的这条记录吗？"],
   ruleUnmatched: ["Opt-outs without a number", "缺少号码的退订"],
   ruleUnmatchedHelp: [
@@ -62,6 +58,5 @@ export const ruleTexts = {
   ],
   ruleCallerNumber: ["The caller's number", "来电者的号码"],
   ruleRecord: ["Record opt-out", "记录退订"],
-  ruleDismiss: ["Dismiss", "忽略"],
   ruleDismissAsk: ["Dismiss this request without a number?", "不填写号码并忽略此请求吗？"],
 } as const;

@@ -3,14 +3,12 @@
 import { Alert, Button, Input, Popconfirm } from "antd";
 import { type ReactElement, type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
-
 import { linkTo } from "../../address";
-import { useDesk, useText } from "../../context";
-import { useWork } from "../../orders/asking";
+import { useText } from "../../context";
 import { Wrong } from "../../orders/parts";
 import { When } from "../../parts";
-import { useGet } from "../../query";
-import { CAMPAIGNS, send } from "../api";
+import { useRead } from "../../read";
+import { useWrite } from "../../write";
 import { purposeKey } from "./purposes";
 
 /** The next ones appear as these are dealt with. */
@@ -18,7 +16,7 @@ const SHOWN_MAX = 5;
 
 export function UnmatchedOptOuts(): ReactNode {
   const { t } = useText();
-  const items = useGet<Http.UnmatchedOptOuts>(`${CAMPAIGNS}/opt-outs`, { everyMs: 30_000 }).answer?.items ?? [];
+  const items = useRead("GET /campaigns/opt-outs", {}).answer?.items ?? [];
   const description = (
     <div className="stack">
       {t("ruleUnmatchedHelp")}
@@ -31,12 +29,11 @@ export function UnmatchedOptOuts(): ReactNode {
 }
 
 function Request({ item: { call, at_ms, purpose } }: { item: Http.UnmatchedOptOut }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
   const [phone, setPhone] = useState("");
-  const { isBusy, error, does } = useWork();
-  const resolve = (json: { phone?: string }): void =>
-    void does(() => send<void>(api, "POST", `/opt-outs/${call}`, json));
+  const { run, isBusy, error } = useWrite({ isInline: true });
+  const resolve = (json: { phone?: string }): Promise<boolean> =>
+    run((send) => send("POST /campaigns/opt-outs/{id}", { path: { id: call }, json }));
   return (
     <div className="row">
       <a href={linkTo.call(call)}>
@@ -54,7 +51,7 @@ function Request({ item: { call, at_ms, purpose } }: { item: Http.UnmatchedOptOu
         {t("ruleRecord")}
       </Button>
       <Popconfirm title={t("ruleDismissAsk")} onConfirm={() => resolve({})}>
-        <Button disabled={isBusy}>{t("ruleDismiss")}</Button>
+        <Button disabled={isBusy}>{t("dismiss")}</Button>
       </Popconfirm>
       <Wrong error={error} />
     </div>

@@ -13,10 +13,24 @@ interface Props<T> {
   form: (entry: T, edit: (changes: Partial<T>) => void) => ReactNode;
 }
 
+interface Opened<T> {
+  place: number;
+  entry: T;
+}
+
+/** A colleague's save can move the open entry, and the form must stay with it. -1 if it is gone. */
+export function placeOf<T extends { name: string }>({ place, entry }: Opened<T>, entries: T[]): number {
+  if (entries[place]?.name === entry.name) return place;
+  return entries.findLastIndex(({ name }) => name === entry.name);
+}
+
 export function OrderedList<T extends { name: string }>(props: Props<T>): ReactElement {
   const { entries, change, add, summary, form } = props;
   const { t } = useText();
-  const [unfolded, unfold] = useState<number>();
+  const [opened, setOpened] = useState<Opened<T>>();
+  const unfolded = opened && placeOf(opened, entries);
+  const unfold = (place: number | undefined, entry = entries[place ?? -1]): void =>
+    setOpened(place === undefined || !entry ? undefined : { place, entry });
 
   function moveUp(place: number): void {
     change([
@@ -30,9 +44,13 @@ export function OrderedList<T extends { name: string }>(props: Props<T>): ReactE
     change(entries.filter((_, at) => at !== place));
     unfold(undefined);
   }
+  function replace(place: number, entry: T): void {
+    change(entries.with(place, entry));
+    unfold(place, entry);
+  }
   function append(): void {
     change([...entries, add.blank]);
-    unfold(entries.length);
+    unfold(entries.length, add.blank);
   }
   return (
     <>
@@ -53,7 +71,7 @@ export function OrderedList<T extends { name: string }>(props: Props<T>): ReactE
             </Button>
             <Button
               size="small"
-              aria-label={`${t("ruleMoveUp")} ${entry.name}`}
+              aria-label={`${t("moveUp")} ${entry.name}`}
               disabled={place === 0}
               onClick={() => moveUp(place)}
             >
@@ -64,9 +82,7 @@ export function OrderedList<T extends { name: string }>(props: Props<T>): ReactE
             </Button>
             {place === unfolded && (
               <div className="order-form inbox-entry">
-                {form(entry, (changes) =>
-                  change(entries.map((one, at) => (at === place ? { ...one, ...changes } : one))),
-                )}
+                {form(entry, (changes) => replace(place, { ...entry, ...changes }))}
               </div>
             )}
           </li>

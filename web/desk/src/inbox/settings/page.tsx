@@ -1,71 +1,62 @@
 // The inbox's settings, for supervisors: rules, service levels, labels, results and ratings. They are saved together.
 
-import { App, Button, Checkbox, Spin } from "antd";
+import "../inbox.css";
+
+import { App, Checkbox, Spin } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../../context";
-import { useDraft, useWork } from "../../orders/asking";
+import { useText } from "../../context";
+import { SaveBar, useForm } from "../../form";
 import { Wrong } from "../../orders/parts";
 import { Head, Hint, Sheet } from "../../parts";
-import { refresh, useGet } from "../../query";
+import { useRead } from "../../read";
+import { useInboxSetup } from "../asking";
 import { choicesOf } from "./choices";
 import { ManyOf } from "./fields";
 import { OrderedList } from "./ordered-list";
 import { NEW_RULE, RuleForm, TRIGGERS } from "./rule";
 import { NEW_LEVEL, ServiceLevelForm } from "./service-level";
 
-const PATH = "/api/v1/inbox/settings";
+export default function InboxSettings(): ReactElement {
+  const { t } = useText();
+  const setup = useInboxSetup();
+  const { answer, error } = useRead("GET /inbox/settings", {});
+  return (
+    <div className="stack inbox-settings">
+      <Head title={t("inboxSettings")} />
+      {answer && setup ? <Settings saved={answer} setup={setup} /> : error ? <Wrong error={error} /> : <Spin />}
+    </div>
+  );
+}
 
-export default function InboxSettings({ setup }: { setup: Http.InboxSetup }): ReactElement {
-  const { api } = useDesk();
+function Settings({ saved, setup }: { saved: Http.InboxSettings; setup: Http.InboxSetup }): ReactElement {
   const { t } = useText();
   const { message } = App.useApp();
-  const saved = useGet<Http.InboxSettings>(PATH);
-  const [draft, keep] = useDraft<Http.InboxSettings>("inbox-settings");
-  const { isBusy, error, does } = useWork();
-  const settings = draft ?? saved.answer;
-  const ofRules = settings?.rules.flatMap(({ labels = [] }) => labels) ?? [];
-  const choices = choicesOf(setup, [...new Set([...(settings?.labels ?? []), ...ofRules])]);
-  const head = (
-    <Head title={t("inboxSettings")}>
-      <Button href="#/inbox">{t("inboxBack")}</Button>
-    </Head>
-  );
-  if (!settings) {
-    return (
-      <>
-        {head}
-        {saved.error ? <Wrong error={saved.error} /> : <Spin />}
-      </>
-    );
-  }
-  const edit = (changes: Partial<Http.InboxSettings>): void => keep({ ...settings, ...changes });
+  const form = useForm({
+    name: "inbox-settings",
+    saved,
+    about: "/inbox/settings",
+    save: (json, call) =>
+      call("PUT /inbox/settings", { json }).then(() => void message.success(t("inboxSettingsSaved"))),
+  });
+  const { value: settings, change: edit } = form;
+  const ofRules = settings.rules.flatMap(({ labels = [] }) => labels);
+  const choices = choicesOf(setup, [...new Set([...settings.labels, ...ofRules])]);
 
-  async function save(): Promise<void> {
-    await api.ask(PATH, { method: "PUT", json: settings });
-    await Promise.all([refresh(PATH), refresh("/api/v1/conversations/setup")]);
-    keep(undefined);
-    void message.success(t("inboxSettingsSaved"));
-  }
-  async function discard(): Promise<void> {
-    keep(undefined);
-    await refresh(PATH);
-  }
   function levelSummary({ answer_minutes, resolution_minutes }: Http.InboxServiceLevel): string {
     const answer = answer_minutes && `${t("levelAnswer")}${t("colon")}${answer_minutes}`;
     const resolution = resolution_minutes && `${t("levelResolution")}${t("colon")}${resolution_minutes}`;
     return [answer, resolution].filter(Boolean).join(" · ");
   }
   return (
-    <div className="stack inbox-settings">
-      {head}
+    <>
       <Sheet title={t("rules")} data-testid="rules">
         <Hint>{t("rulesHint")}</Hint>
         <OrderedList
           entries={settings.rules}
           change={(rules) => edit({ rules })}
-          add={{ label: t("ruleAdd"), blank: NEW_RULE }}
+          add={{ label: t("addRule"), blank: NEW_RULE }}
           summary={({ trigger, is_off }) => t(is_off ? "ruleOff" : TRIGGERS[trigger])}
           form={(rule, editRule) => <RuleForm value={rule} edit={editRule} choices={choices} />}
         />
@@ -110,16 +101,7 @@ export default function InboxSettings({ setup }: { setup: Http.InboxSetup }): Re
           change={(rated_channels) => edit({ rated_channels })}
         />
       </Sheet>
-      <div className="row inbox-save">
-        <Button type="primary" disabled={!draft} loading={isBusy} onClick={() => does(save)}>
-          {t("inboxSave")}
-        </Button>
-        <Button disabled={!draft} onClick={() => does(discard)}>
-          {t("throwAway")}
-        </Button>
-        {draft && <span className="soft">{t("inboxSettingsUnsaved")}</span>}
-        <Wrong error={error} />
-      </div>
-    </div>
+      <SaveBar form={form} />
+    </>
   );
 }

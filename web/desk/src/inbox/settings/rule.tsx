@@ -102,7 +102,7 @@ export function RuleForm({ value: rule, edit, choices }: Props<Http.InboxRule>):
         </div>
       ))}
       <div className="row">
-        <Button onClick={() => edit({ conditions: [...conditions, NEW_CONDITION] })}>{t("ruleAddCondition")}</Button>
+        <Button onClick={() => edit({ conditions: [...conditions, NEW_CONDITION] })}>{t("addCondition")}</Button>
       </div>
       <h3>{t("ruleThen")}</h3>
       <div className="inbox-fields">
@@ -180,13 +180,13 @@ function Condition({
   return (
     <>
       <OneOf
-        label={t("ruleField")}
+        label={t("field")}
         value={field}
         options={options(FIELDS)}
         change={(next) => changeField(next as Http.InboxField)}
       />
       <OneOf
-        label={t("ruleTest")}
+        label={t("comparison")}
         value={(is_negated ? "!" : "") + test}
         options={options(tests)}
         change={(next) => edit({ test: next?.replace("!", "") as Http.InboxTest, is_negated: next?.[0] === "!" })}

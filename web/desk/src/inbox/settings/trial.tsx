@@ -5,25 +5,23 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { linkTo } from "../../address";
-import { useDesk, useText } from "../../context";
-import { useWork } from "../../orders/asking";
+import { useText } from "../../context";
 import { Wrong } from "../../orders/parts";
-import { useNames } from "../asking";
+import { useWrite } from "../../write";
+import { useTitles } from "../asking";
 
 export function Trial({ rule }: { rule: Http.InboxRule }): ReactElement {
-  const { api } = useDesk();
   const { t } = useText();
-  const names = useNames();
-  const { isBusy, error, does } = useWork();
+  const titles = useTitles();
+  const { isBusy, error, run } = useWrite({ isInline: true });
   const [trial, setTrial] = useState<Http.InboxRuleTrial>();
-
-  async function run(): Promise<void> {
-    setTrial(await api.ask<Http.InboxRuleTrial>("/api/v1/inbox/rule-trials", { method: "POST", json: rule }));
-  }
   return (
     <div data-testid="trial">
       <div className="row">
-        <Button loading={isBusy} onClick={() => does(run)}>
+        <Button
+          loading={isBusy}
+          onClick={() => run((call) => call("POST /inbox/rule-trials", { json: rule }).then(setTrial))}
+        >
           {t("ruleTry")}
         </Button>
         <span role="status">{trial && t("ruleTried", { matched: trial.matched, tried: trial.tried })}</span>
@@ -33,7 +31,7 @@ export function Trial({ rule }: { rule: Http.InboxRule }): ReactElement {
         {trial?.examples.map((one) => (
           <li key={one.number}>
             <a className="order-short" href={linkTo.conversation(one.number)} target="_blank" rel="noreferrer">
-              {[one.number, names.customer(one), one.subject || one.first_text || one.last_text].join(" · ")}
+              {[one.number, titles.customer(one), one.subject || one.first_text || one.last_text].join(" · ")}
             </a>
           </li>
         ))}

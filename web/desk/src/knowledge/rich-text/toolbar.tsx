@@ -115,7 +115,7 @@ export function Toolbar({ editor }: { editor: Editor }): ReactNode {
   }
   return (
     <div className="know-toolbar" role="toolbar" onKeyDown={undoFromMenu}>
-      {button("undoStep", () => editor.chain().focus().undo().run(), !state.canUndo)}
+      {button("undo", () => editor.chain().focus().undo().run(), !state.canUndo)}
       {button("redoStep", () => editor.chain().focus().redo().run(), !state.canRedo)}
       {FORMATS.map(([label, name, command]) =>
         button(label, () => runAsStep(editor, command), isInTable && name in editor.schema.nodes, name),

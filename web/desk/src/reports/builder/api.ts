@@ -1,20 +1,19 @@
 // The measures and dimensions of reports over all channels, and how they are fetched.
 
-import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import { useMemo } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../../context";
-import { useShown, wrong } from "../../desk";
-import { nameIn } from "../../house";
+import { useText } from "../../context";
+import type { Kind } from "../../house";
 import type { Option } from "../../inbox/settings/fields";
-import { optionsOf } from "../../quality/api";
-import { useGet } from "../../query";
+import { useNames } from "../../names";
+import { type Read, useRead } from "../../read";
 import type { Key } from "../../text";
 import { zone } from "../../workforce/week";
 import type { Measure, Period } from "../figures";
 
-export const REPORTS = "/api/v1/reports";
-export const REPORT_WITHIN_MS = 70_000;
+/** A report may take long, and nearly every write could change it. */
+export const REPORT_READ = { timeoutMs: 70_000, throttleMs: 5_000 };
 
 export const MEASURES: Record<Http.ReportMeasure, { title: Key; help: Key; kind: Measure<never>["kind"] }> = {
   contacts: { title: "rbContacts", help: "rbContactsHelp", kind: "count" },
@@ -31,7 +30,7 @@ export const MEASURES: Record<Http.ReportMeasure, { title: Key; help: Key; kind:
   reviewed: { title: "rbReviewed", help: "rbReviewedHelp", kind: "count" },
   quality: { title: "rbQuality", help: "rbQualityHelp", kind: "score" },
   flagged: { title: "rbFlagged", help: "rbFlaggedHelp", kind: "count" },
-  "handle-time": { title: "rbHandleTime", help: "ahtHelp", kind: "seconds" },
+  "handle-time": { title: "aht", help: "ahtHelp", kind: "seconds" },
   "transfer-share": { title: "rbTransferShare", help: "rbTransferShareHelp", kind: "percent" },
   "missed-offers": { title: "missedOffers", help: "missedOffersHelp", kind: "count" },
   resolution: { title: "rbResolution", help: "rbResolutionHelp", kind: "seconds" },
@@ -55,8 +54,8 @@ export const MEASURES: Record<Http.ReportMeasure, { title: Key; help: Key; kind:
 };
 
 const DIMENSIONS: Record<string, Key> = {
-  kind: "rbKind",
-  channel: "rbChannel",
+  kind: "kind",
+  channel: "channel",
   queue: "queue",
   agent: "agent",
   team: "team",
@@ -69,7 +68,17 @@ const DIMENSIONS: Record<string, Key> = {
 
 export type Definition = Http.ReportDefinition & { measures: Http.ReportMeasure[] };
 
-export interface Names {
+/** The kind of configuration object behind a dimension, or behind the prefix of a channel's key. */
+const KINDS: Record<string, Kind> = {
+  agent: "person",
+  queue: "queue",
+  team: "team",
+  unit: "unit",
+  "conversation:": "channel",
+  "order:": "order_type",
+};
+
+export interface ReportNames {
   dimensions: Option[];
   dimension: (name: string) => string;
   values: (dimension: string) => Option[];
@@ -77,12 +86,15 @@ export interface Names {
   mailboxes: Option[];
 }
 
-export function useNames(): Names {
+/** Reports also have values that are no part of the configuration, such as outcomes, campaigns and labels. */
+export function useReportNames(): ReportNames {
   const { t, language } = useText();
-  const house = useShown(useDesk().directory.house);
-  const { names = {}, mailboxes = [] } =
-    useGet<Http.ReportChoices>(`${REPORTS}/choices?language=${language}`).answer ?? {};
-  const fields = optionsOf(names["field"]).map(({ value, label }) => ({
+  const name = useNames();
+  const { answer, error } = useRead("GET /reports/choices", { query: { language } }, REPORT_READ);
+  const { names = {}, mailboxes = [] } = answer ?? {};
+  const optionsOf = (dimension: string): Option[] =>
+    Object.entries(names[dimension] ?? {}).map(([value, label]) => ({ value, label }));
+  const fields = optionsOf("field").map(({ value, label }) => ({
     value: `field:${value}`,
     label: t("rbField", { name: label }),
   }));
@@ -90,39 +102,29 @@ export function useNames(): Names {
   function value(dimension: string, key: string): string {
     if (key === "[confidential]") return t("rbConfidential");
     const known = names[dimension] ?? {};
-    if (dimension === "agent" && key && !Object.hasOwn(known, key)) return nameIn(house, key);
-    return (Object.hasOwn(known, key) && known[key]) || key || t("rbNone");
+    if (!key || Object.hasOwn(known, key)) return known[key] || t("rbNone");
+    const prefix = dimension === "channel" ? key.slice(0, key.indexOf(":") + 1) : "";
+    const kind = KINDS[prefix || dimension];
+    if (kind) return name(kind, key.slice(prefix.length));
+    return dimension === "result" ? name.result(key) : answer || error ? key : "…";
   }
   return {
     dimensions,
     dimension: (name) =>
       dimensions.find(({ value }) => value === name)?.label ?? t("rbField", { name: name.replace(/^field:/, "") }),
-    values: (dimension) => [...optionsOf(names[dimension]), { value: "", label: t("rbNone") }],
+    values: (dimension) => [...optionsOf(dimension), { value: "", label: t("rbNone") }],
     value,
-    mailboxes: mailboxes.map((id) => ({ value: id, label: names["channel"]?.[`conversation:${id}`] ?? id })),
+    mailboxes: mailboxes.map((id) => ({ value: id, label: name("channel", id) })),
   };
 }
 
-export interface Computed {
-  /** With the definition that it belongs to, which is the previous one while a new one is computed. */
-  answer: { report: Definition; result: Http.ReportResult } | undefined;
-  error: string | undefined;
-  isFetching: boolean;
-}
-
-export function useReport(report: Definition, { from, to }: Period, everyMs?: number): Computed {
-  const { api } = useDesk();
-  const json = { report, from, to, zone: zone() };
-  const { data, error, isFetching } = useQuery({
-    queryKey: [`${REPORTS}/run`, json],
-    queryFn: async () => ({
-      report,
-      result: await api.ask<Http.ReportResult>(`${REPORTS}/run`, { method: "POST", json, within: REPORT_WITHIN_MS }),
-    }),
-    placeholderData: keepPreviousData,
-    refetchInterval: everyMs ?? false,
-  });
-  return { answer: error ? undefined : data, error: error ? wrong(error) : undefined, isFetching };
+/** The result comes with its definition, which is the previous one while a new one is computed. */
+export function useReport(wanted: Definition, { from, to }: Period): Read<Http.ReportResult> & { report: Definition } {
+  const json = { report: wanted, from, to, zone: zone() };
+  const read = useRead("POST /reports/run", { json }, { ...REPORT_READ, keepsPrevious: true });
+  // biome-ignore lint/correctness/useExhaustiveDependencies: The definition changes only together with the result.
+  const computed = useMemo(() => read.answer && wanted, [read.answer]);
+  return { ...read, report: computed ?? wanted };
 }
 
 /** The address of the builder with this report. */

@@ -9,11 +9,11 @@ import { useText } from "../../context";
 import { asValues, Field, ManyOf, OneOf } from "../../inbox/settings/fields";
 import { Wrong } from "../../orders/parts";
 import { Sheet } from "../../parts";
-import { useGet } from "../../query";
+import { useRead } from "../../read";
 import { GRAIN_NAMES, GRAINS, type Grain } from "../figures";
 import { periodIn, periodNameIn } from "../period-address";
 import { PeriodFilter } from "../period-filter";
-import { type Definition, definitionIn, MEASURES, REPORTS, useNames } from "./api";
+import { type Definition, definitionIn, MEASURES, useReportNames } from "./api";
 import { periodNameOf, SaveReport } from "./save";
 import { Formulas, ReportView } from "./view";
 
@@ -21,10 +21,10 @@ const FIRST: Definition = { measures: ["contacts", "handled"], dimensions: ["cha
 
 export function Builder(): ReactElement {
   const { t } = useText();
-  const names = useNames();
+  const names = useReportNames();
   const [address, setAddress] = useFilters();
   const [isSaving, setSaving] = useState(false);
-  const list = useGet<Http.StoredReport[]>(address["saved"] ? `${REPORTS}/saved` : undefined);
+  const list = useRead("GET /reports/saved", address["saved"] ? {} : undefined);
   const stored = list.answer?.find(({ id }) => String(id) === address["saved"]);
   if (address["saved"] && !list.answer) return list.error ? <Wrong error={list.error} /> : <Spin />;
 
@@ -116,7 +116,6 @@ export function Builder(): ReactElement {
         title={stored?.saved.name ?? t("rbNew")}
         report={report}
         period={periodIn(address, fallback)}
-        names={names}
         actions={save}
       />
       <Formulas />
@@ -125,7 +124,7 @@ export function Builder(): ReactElement {
           report={report}
           period={periodNameIn(address, fallback)}
           stored={stored}
-          names={names}
+          mailboxes={names.mailboxes}
           close={() => setSaving(false)}
           saved={(id) => setAddress({ saved: String(id) })}
         />

@@ -1,18 +1,17 @@
 // The calls, conversations and orders behind one figure of a report.
 
-import { useInfiniteQuery } from "@tanstack/react-query";
 import { Button, Drawer, Spin } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { linkTo } from "../../address";
-import { useDesk, useText } from "../../context";
+import { useText } from "../../context";
 import { Wrong } from "../../orders/parts";
 import { When } from "../../parts";
-import type { Page } from "../../records";
+import { usePagedRead } from "../../read";
 import { Headings } from "../../sales/parts";
 import { written } from "../table";
-import { MEASURES, type Names, REPORT_WITHIN_MS, REPORTS } from "./api";
+import { MEASURES, REPORT_READ, useReportNames } from "./api";
 
 export interface Drilled {
   title: string;
@@ -26,29 +25,12 @@ export function linkToContact(source: string, id: string): string {
   return source === "order" ? linkTo.order(id) : source === "conversation" ? linkTo.conversation(id) : linkTo.call(id);
 }
 
-export function Contacts({
-  drilled,
-  names,
-  close,
-}: {
-  drilled: Drilled;
-  names: Names;
-  close: () => void;
-}): ReactElement {
+export function Contacts({ drilled, close }: { drilled: Drilled; close: () => void }): ReactElement {
   const { t } = useText();
-  const { api } = useDesk();
+  const names = useReportNames();
   const { title, measure, filters, from, to } = drilled;
   const json = { report: { measures: [measure], filters }, from, to };
-  const { data, error, hasNextPage, fetchNextPage } = useInfiniteQuery({
-    queryKey: [`${REPORTS}/contacts`, json],
-    queryFn: ({ pageParam }) =>
-      api.ask<Page<Http.ReportContact>>(
-        `${REPORTS}/contacts${pageParam && `?after=${encodeURIComponent(pageParam)}`}`,
-        { method: "POST", json, within: REPORT_WITHIN_MS },
-      ),
-    initialPageParam: "",
-    getNextPageParam: (page) => page.next,
-  });
+  const { items, error, more } = usePagedRead("POST /reports/contacts", { json }, REPORT_READ);
   const { kind, title: figure } = MEASURES[measure];
   const hasValue = kind !== "count";
   // Somebody else may have answered such a call before or afterwards.
@@ -57,32 +39,30 @@ export function Contacts({
   return (
     <Drawer open size={760} title={title} onClose={close}>
       <Wrong error={error} />
-      {!data && !error && <Spin />}
+      {!items && !error && <Spin />}
       <div className="wide staff-page" data-testid="report-contacts">
         <table className="list">
-          <Headings texts={["time", "rbChannel", "queue", "agent", "outcome"]} figures={hasValue ? [figure] : []} />
+          <Headings texts={["time", "channel", "queue", "agent", "outcome"]} figures={hasValue ? [figure] : []} />
           <tbody>
-            {data?.pages
-              .flatMap(({ items }) => items)
-              .map(({ at, source, id, channel, queue, agent, outcome, result, value }) => (
-                <tr key={`${at} ${source} ${id}`}>
-                  <th scope="row">
-                    <a href={link(source, id)}>
-                      <When at={at} />
-                    </a>
-                  </th>
-                  <td>{names.value("channel", channel)}</td>
-                  <td>{queue && names.value("queue", queue)}</td>
-                  <td>{agent && names.value("agent", agent)}</td>
-                  <td>{ownEnd ?? (result ? names.value("result", result) : names.value("outcome", outcome))}</td>
-                  {hasValue && <td className="number">{written(value ?? undefined, kind)}</td>}
-                </tr>
-              ))}
+            {items?.map(({ at, source, id, channel, queue, agent, outcome, result, value }) => (
+              <tr key={`${at} ${source} ${id}`}>
+                <th scope="row">
+                  <a href={link(source, id)}>
+                    <When at={at} />
+                  </a>
+                </th>
+                <td>{names.value("channel", channel)}</td>
+                <td>{queue && names.value("queue", queue)}</td>
+                <td>{agent && names.value("agent", agent)}</td>
+                <td>{ownEnd ?? (result ? names.value("result", result) : names.value("outcome", outcome))}</td>
+                {hasValue && <td className="number">{written(value ?? undefined, kind)}</td>}
+              </tr>
+            ))}
           </tbody>
         </table>
       </div>
       <p className="soft small">{t("rbContactsInScope")}</p>
-      {hasNextPage && <Button onClick={() => void fetchNextPage()}>{t("next")}</Button>}
+      {more && <Button onClick={more}>{t("next")}</Button>}
     </Drawer>
   );
 }

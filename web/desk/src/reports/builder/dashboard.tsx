@@ -6,30 +6,27 @@ import type { Http } from "tandem-client";
 
 import { Refused } from "../../api";
 import { useDesk, useText } from "../../context";
-import { useWork } from "../../orders/asking";
+import { useNames } from "../../names";
 import { Wrong } from "../../orders/parts";
 import { Sheet, Vacant, When } from "../../parts";
-import { useGet } from "../../query";
+import { useRead } from "../../read";
 import { roleIn } from "../../rights";
-import { useSendTo } from "../../send";
+import { useWrite } from "../../write";
 import { periodOf } from "../figures";
-import { type Definition, REPORTS, useNames } from "./api";
+import type { Definition } from "./api";
 import { FREQUENCIES, periodNameOf } from "./save";
 import { ReportView } from "./view";
 
+/** A dashboard may stay open overnight, when its periods move on. */
 const REFRESH_MS = 60_000;
 
 export function Dashboard(): ReactElement {
   const { t } = useText();
   const { person } = useDesk();
   const { message } = App.useApp();
-  const names = useNames();
-  const send = useSendTo(`${REPORTS}/saved`);
-  const work = useWork();
-  const { answer: all, error } = useGet<Http.StoredReport[]>(`${REPORTS}/saved`, {
-    after: ({ subject }) => subject === "reports",
-    everyMs: REFRESH_MS,
-  });
+  const nameOf = useNames();
+  const { run, isBusy } = useWrite();
+  const { answer: all, error } = useRead("GET /reports/saved", {}, { everyMs: REFRESH_MS });
   if (!all) return error ? <Wrong error={error} /> : <Spin />;
   if (all.length === 0) {
     return (
@@ -51,7 +48,9 @@ export function Dashboard(): ReactElement {
     problem,
   }: Http.StoredReport): ReactElement {
     const mayChange = owner === person.agent || roleIn(person, "reports") === "administrator";
-    const mail = (): Promise<unknown> => send("POST", `${id}/mail`).then(() => void message.info(t("rbQueued")));
+    const path = { report: id };
+    const mail = () =>
+      run((call) => call("POST /reports/saved/{report}/mail", { path }).then(() => void message.info(t("rbQueued"))));
     return (
       <li key={id}>
         <div className="row">
@@ -59,10 +58,10 @@ export function Dashboard(): ReactElement {
             {name}
           </a>
           <span className="soft staff-grow">
-            {[names.value("agent", owner), is_shared && t("rbIsShared")].filter(Boolean).join(" · ")}
+            {[nameOf("person", owner), is_shared && t("rbIsShared")].filter(Boolean).join(" · ")}
           </span>
           {mayChange && schedule && (
-            <Button size="small" disabled={work.isBusy} onClick={() => work.does(mail)}>
+            <Button size="small" disabled={isBusy} onClick={mail}>
               {t("rbMailNow")}
             </Button>
           )}
@@ -70,7 +69,7 @@ export function Dashboard(): ReactElement {
             <Popconfirm
               title={t("rbDeleteAsk", { name })}
               okButtonProps={{ danger: true }}
-              onConfirm={() => work.does(() => send("DELETE", String(id)))}
+              onConfirm={() => run((call) => call("DELETE /reports/saved/{report}", { path }))}
             >
               <Button size="small" danger aria-label={`${t("remove")} ${name}`}>
                 {t("remove")}
@@ -99,15 +98,12 @@ export function Dashboard(): ReactElement {
             title={`${name} · ${t(periodNameOf(period))}`}
             report={report as Definition}
             period={periodOf(periodNameOf(period))}
-            names={names}
-            everyMs={REFRESH_MS}
             actions={<Button href={link(id)}>{t("rbCustomize")}</Button>}
           />
         ))}
       </div>
       <Sheet title={t("rbSavedReports")} data-testid="saved-reports">
         <ul className="staff-items">{all.map(row)}</ul>
-        <Wrong error={work.error} />
       </Sheet>
     </div>
   );

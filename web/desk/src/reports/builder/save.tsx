@@ -5,18 +5,19 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../../context";
-import { ManyOf, NameField, NumberField, OneOf } from "../../inbox/settings/fields";
+import { useForm } from "../../form";
+import { ManyOf, NameField, NumberField, OneOf, type Option } from "../../inbox/settings/fields";
 import { Hint } from "../../parts";
 import { roleIn } from "../../rights";
+import type { Call } from "../../routes";
 import { SaveDialog } from "../../sales/parts";
-import { useSendTo } from "../../send";
 import type { Key } from "../../text";
 import { zone } from "../../workforce/week";
 import { PERIODS, type PeriodName } from "../figures";
-import { type Definition, type Names, REPORTS } from "./api";
+import type { Definition } from "./api";
 
 export const FREQUENCIES: Record<Http.ReportFrequency, Key> = {
-  daily: "rbDaily",
+  daily: "everyDay",
   weekly: "rbWeekly",
   monthly: "rbMonthly",
 };
@@ -34,43 +35,45 @@ interface Props {
   report: Definition;
   period: string;
   stored: Http.StoredReport | undefined;
-  names: Names;
+  mailboxes: Option[];
   close: () => void;
   saved: (id: number) => void;
 }
 
-export function SaveReport({ report, period, stored, names, close, saved }: Props): ReactElement {
+export function SaveReport({ report, period, stored, mailboxes, close, saved }: Props): ReactElement {
   const { t, language } = useText();
   const { person } = useDesk();
   const { message } = App.useApp();
-  const send = useSendTo(`${REPORTS}/saved`);
   const own = stored?.owner === person.agent || roleIn(person, "reports") === "administrator" ? stored : undefined;
   const [isCopy, setCopy] = useState(false);
-  const [form, setForm] = useState<Http.SavedReport>({
-    name: stored?.saved.name ?? "",
-    on_dashboard: true,
-    ...own?.saved,
-    report,
-    period: periodWord(PERIODS.find((name) => name === period) ?? "lastWeek"),
+  const form = useForm<Http.SavedReport>({
+    name: `report.${stored?.id ?? "new"}`,
+    saved: {
+      name: stored?.saved.name ?? "",
+      on_dashboard: true,
+      ...own?.saved,
+      report,
+      period: periodWord(PERIODS.find((name) => name === period) ?? "lastWeek"),
+    },
   });
-  const { schedule } = form;
-  const edit = (changes: Partial<Http.SavedReport>): void => setForm({ ...form, ...changes });
+  const { value: json, change: edit } = form;
+  const { schedule } = json;
   const plan = (changes: Partial<Http.ReportSchedule>): void => {
     const blank = {
       frequency: "daily" as const,
       hour: 8,
       zone: zone(),
-      channel: names.mailboxes[0]?.value ?? "",
+      channel: mailboxes[0]?.value ?? "",
       to: [],
       is_chinese: language === "zh",
     };
     edit({ schedule: { ...blank, ...schedule, ...changes } });
   };
 
-  async function save(): Promise<void> {
+  async function save(call: Call): Promise<void> {
     const { id } = await (own && !isCopy
-      ? send<Http.SavedReportId>("PUT", String(own.id), form)
-      : send<Http.SavedReportId>("POST", "", form));
+      ? call("PUT /reports/saved/{report}", { path: { report: own.id }, json })
+      : call("POST /reports/saved", { json }));
     saved(id);
     void message.success(t("rbSaved"));
   }
@@ -80,19 +83,19 @@ export function SaveReport({ report, period, stored, names, close, saved }: Prop
     </Checkbox>
   );
   return (
-    <SaveDialog title={t("rbSave")} close={close} save={save}>
+    <SaveDialog title={t("rbSave")} form={form} close={close} save={save}>
       <div className="staff-form">
-        <NameField label={t("qaName")} value={form.name} change={(name) => edit({ name })} />
+        <NameField label={t("qaName")} value={json.name} change={(name) => edit({ name })} />
         <OneOf
           label={t("period")}
-          value={form.period}
+          value={json.period}
           options={PERIODS.map((name) => ({ value: periodWord(name), label: t(name) }))}
           change={(word) => edit({ period: word as Http.ReportPeriod })}
         />
-        {checkbox("rbOnDashboard", form.on_dashboard, (on_dashboard) => edit({ on_dashboard }))}
-        {checkbox("rbShared", form.is_shared, (is_shared) => edit({ is_shared }))}
+        {checkbox("rbOnDashboard", json.on_dashboard, (on_dashboard) => edit({ on_dashboard }))}
+        {checkbox("rbShared", json.is_shared, (is_shared) => edit({ is_shared }))}
         {own && checkbox("rbAsCopy", isCopy, setCopy)}
-        {names.mailboxes.length === 0 && !schedule ? (
+        {mailboxes.length === 0 && !schedule ? (
           <Hint>{t("rbNoMailbox")}</Hint>
         ) : (
           checkbox("rbMail", Boolean(schedule), (mails) => (mails ? plan({}) : edit({ schedule: null })))
@@ -106,7 +109,7 @@ export function SaveReport({ report, period, stored, names, close, saved }: Prop
               change={(to) => plan({ to: to.flatMap((text) => text.split(/[\s,;，；]+/)).filter(Boolean) })}
             />
             <OneOf
-              label={t("rbFrequency")}
+              label={t("howOften")}
               value={schedule.frequency}
               options={Object.entries(FREQUENCIES).map(([value, key]) => ({ value, label: t(key) }))}
               change={(frequency) => plan({ frequency: frequency as Http.ReportFrequency })}
@@ -121,7 +124,7 @@ export function SaveReport({ report, period, stored, names, close, saved }: Prop
             <OneOf
               label={t("rbMailbox")}
               value={schedule.channel}
-              options={names.mailboxes}
+              options={mailboxes}
               change={(channel) => plan({ channel: channel ?? "" })}
             />
             {checkbox("rbInChinese", schedule.is_chinese, (is_chinese) => plan({ is_chinese }))}

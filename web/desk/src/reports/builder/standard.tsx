@@ -8,14 +8,13 @@ import { useModule } from "../../branding";
 import { useText } from "../../context";
 import type { Key } from "../../text";
 import type { Span } from "../page";
-import { type Definition, linkToBuilder, useNames } from "./api";
+import { type Definition, linkToBuilder } from "./api";
 import { Formulas, ReportView } from "./view";
 
 type Standard = [title: Key, report: Definition, shows?: "chart" | "table"];
 
 function Standards({ span: { period, compare }, reports }: { span: Span; reports: Standard[] }): ReactElement {
   const { t } = useText();
-  const names = useNames();
   const [{ period: named, from, to }] = useFilters();
   return (
     <div className="stack">
@@ -28,7 +27,6 @@ function Standards({ span: { period, compare }, reports }: { span: Span; reports
             title={t(title)}
             report={compared}
             period={period}
-            names={names}
             actions={edit}
             {...(shows && { shows })}
           />

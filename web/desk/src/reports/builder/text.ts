@@ -47,7 +47,6 @@ export const reportBuilder = {
   rbReviewedHelp: ["Contacts with a scored review", "已完成质检评分的记录"],
   rbQuality: ["Quality score", "质检得分"],
   rbQualityHelp: ["The average score of reviewed contacts", "已质检记录的平均得分"],
-  rbHandleTime: ["Average handle time", "平均处理时长"],
   rbTransferShare: ["Transfer rate", "转接率"],
   rbTransferShareHelp: [
     "Handed on to another agent or queue ÷ handled by an agent",
@@ -117,8 +116,6 @@ export const reportBuilder = {
   ],
   rbFlagged: ["With findings", "有质检问题"],
   rbFlaggedHelp: ["Contacts with a finding that was not overruled", "有未撤销质检问题的记录"],
-  rbKind: ["Kind", "类别"],
-  rbChannel: ["Channel", "渠道"],
   rbResult: ["Result", "小结"],
   rbLabel: ["Label", "标签"],
   rbUnit: ["Unit", "承办单位"],
@@ -160,8 +157,6 @@ export const reportBuilder = {
   ],
   rbRecipients: ["Recipients", "收件人"],
   rbRecipientsHint: ["Type an address and press Enter", "输入邮箱地址后按回车键"],
-  rbFrequency: ["How often", "频率"],
-  rbDaily: ["Every day", "每天"],
   rbWeekly: ["Every Monday", "每周一"],
   rbMonthly: ["On the first of each month", "每月 1 日"],
   rbHour: ["At this hour ({zone})", "发送整点（{zone}）"],
@@ -195,7 +190,6 @@ export const reportBuilder = {
     "人工处理的通话和会话数 ÷ 工作小时数，每小时达到 {target} 即为 100。",
   ],
   appraisalQualityHelp: ["The sum of review scores ÷ the number of reviews", "质检得分合计 ÷ 质检单数"],
-  appraisalExams: ["Exams", "考试"],
   appraisalExamsHelp: [
     "The sum of the best percentage in each exam ÷ the number of exams",
     "每门考试的最好成绩（百分制）合计 ÷ 考试门数",

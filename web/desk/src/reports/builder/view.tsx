@@ -15,7 +15,7 @@ import type { Period } from "../figures";
 import { dayOf } from "../period-address";
 import { written } from "../table";
 import { type Kind, workbook } from "../workbook";
-import { type Definition, MEASURES, type Names, useReport } from "./api";
+import { type Definition, MEASURES, useReport, useReportNames } from "./api";
 import { Contacts, type Drilled } from "./contacts";
 import { ReportChart } from "./report-chart";
 
@@ -25,18 +25,16 @@ interface Props {
   title: ReactNode;
   report: Definition;
   period: Period;
-  names: Names;
   actions?: ReactNode;
-  everyMs?: number;
   shows?: "chart" | "table";
 }
 
-export function ReportView({ title, report: wanted, period, names, actions, everyMs, shows }: Props): ReactElement {
+export function ReportView({ title, report: wanted, period, actions, shows }: Props): ReactElement {
   const { t, language } = useText();
-  const { answer, error, isFetching } = useReport(wanted, period, everyMs);
+  const names = useReportNames();
+  const { report, answer: result, error, isFetching } = useReport(wanted, period);
   const [drilled, drill] = useState<Drilled>();
   const [chosenPage, setPage] = useState(1);
-  const { report = wanted, result } = answer ?? {};
   const { measures, dimensions = [], grain } = report;
   const rows = grain || dimensions.length > 0 ? (result?.rows ?? []) : [];
   const page = Math.max(1, Math.min(chosenPage, Math.ceil(rows.length / PAGE_ROWS)));
@@ -159,7 +157,7 @@ export function ReportView({ title, report: wanted, period, names, actions, ever
         </div>
       )}
       {dimensions.includes("label") && <p className="soft small">{t("rbLabelsHint")}</p>}
-      {drilled && <Contacts drilled={drilled} names={names} close={() => drill(undefined)} />}
+      {drilled && <Contacts drilled={drilled} close={() => drill(undefined)} />}
     </Sheet>
   );
 }
