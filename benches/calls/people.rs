@@ -1,4 +1,4 @@
-//! What it costs a node to add one person to 5,000, through the API and without a password.
+//! What it costs a node to add one person to many, through the API and without a password.
 
 use std::fs;
 use std::io::{Read as _, Write as _};
@@ -12,7 +12,6 @@ use crate::node::{Node, fresh_directory, program};
 use crate::report::{Figure, Report};
 
 const HTTP: &str = "127.0.0.1:8080";
-const PEOPLE: u32 = 5_000;
 const ADDED: u32 = 20;
 
 /// After each change, so that the background work which it causes is counted, and changes are not batched.
@@ -20,19 +19,21 @@ const PAUSE: Duration = Duration::from_millis(500);
 
 pub(crate) fn add_one(report: &mut Report) {
     let builds = [
-        ("add one person among 5,000: CPU time", Some(program())),
-        ("the same in the other build", crate::builds::other()),
+        ("add one person among 1,000: CPU time", 1_000, Some(program()), Some(50.0)),
+        ("the same in the other build", 1_000, crate::builds::other(), None),
+        ("add one person among 5,000: CPU time", 5_000, Some(program()), None),
+        ("the same among 5,000 in the other build", 5_000, crate::builds::other(), None),
     ];
-    for (name, program) in builds {
+    for (name, people, program, reach) in builds {
         let Some(program) = program else { continue };
-        let value = cost(&program);
-        report.push(Figure { name, value, unit: "ms", reach: None, less: true, peer: "" });
+        let value = cost(&program, people);
+        report.push(Figure { name, value, unit: "ms", reach, less: true, peer: "" });
     }
 }
 
 /// Milliseconds of CPU in all threads, without what the idle node uses in that time.
-fn cost(program: &Path) -> f64 {
-    let people = (0..PEOPLE)
+fn cost(program: &Path, people: u32) -> f64 {
+    let people = (0..people)
         .map(|id| format!("[[agent]]\nid = 'p{id}'\nname = 'Person {id}'\nqueues = ['q']\n"));
     let centre = "[[queue]]\nid = 'q'\n[[number]]\nnumber = '100'\nqueue = 'q'\n\
                   [[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n";

@@ -16,9 +16,11 @@ impl Bench {
         self.load(&campaign, rows).await;
         let (filter, chat) =
             (self.slowest_filter(&campaign).await, self.slowest_chat(&campaign, rows).await);
-        let (began, path) = (Instant::now(), format!("{campaign}/lead-export?format=csv"));
-        let bytes = self.server.save(&path, &mut tempfile::tempfile().unwrap()).await.unwrap();
-        println!("export of {} MB in {:.0?}", bytes / 1_000_000, began.elapsed());
+        for format in ["csv", "xlsx"] {
+            let (began, path) = (Instant::now(), format!("{campaign}/lead-export?format={format}"));
+            let bytes = self.server.save(&path, &mut tempfile::tempfile().unwrap()).await.unwrap();
+            println!("export of {} MB as {format} in {:.0?}", bytes / 1_000_000, began.elapsed());
+        }
         assert!(filter <= FILTER_MAX && chat <= CHAT_MAX, "filter {filter:?}, chat {chat:?}");
     }
 

@@ -116,7 +116,9 @@ impl Calls {
 
 pub(crate) async fn recorded(options: &Options) -> anyhow::Result<()> {
     for &count in &options.calls {
+        let plain = cost(options, count, Phone::Sip, false).await?;
         let sip = cost(options, count, Phone::Sip, true).await?;
+        println!("  => recording adds {:.0} % to a SIP call", (sip / plain - 1.0) * 100.0);
         let browser = cost(options, count, Phone::Browser, true).await?;
         println!("  => a recorded browser call costs {:.2} times a SIP call", browser / sip);
     }

@@ -4,7 +4,7 @@
 //!
 //! | case | measures | sizes |
 //! |---|---|---|
-//! | `recorded` | CPU of a recorded browser call, against a recorded SIP call | `calls=100` |
+//! | `recorded` | CPU that recording adds to a SIP call, and of a recorded browser call | `calls=100` |
 //! | `compression` | CPU for compressing a second of a recording, from version 6 on | `calls=20` |
 //! | `rtpengine` | CPU of an unrecorded browser call, against rtpengine in user space | `calls=100` |
 //! | `capacity` | recorded browser calls on one core, raised until audio is lost | `calls=100,200,…,1000` |

@@ -508,7 +508,6 @@ fn serve() {
                     |(key, peer, port)| {
                         let mut plan = plan(Source::Relay(peer), port);
                         plan.record = (*record != "-").then(|| RecordTap {
-                            tells_voice: false,
                             path: PathBuf::from(record).join(format!("{number}.wav")),
                             channel: key.leg as u8,
                             epoch: 0,
