@@ -81,6 +81,8 @@ fn locked<T>(of: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
 
 #[cfg(test)]
 mod tests {
+    use futures_util::FutureExt as _;
+
     use super::*;
 
     #[tokio::test]
@@ -92,10 +94,8 @@ mod tests {
         let began = Instant::now();
         assert!(files.with(path, waits).await.is_err());
         assert!(began.elapsed() >= WITHIN);
-        let began = Instant::now();
         assert_eq!(files.with(Path::new("other.wav"), || Ok(7)).await.unwrap(), 7);
-        assert!(files.with(path, || Ok(())).await.is_err());
-        assert!(began.elapsed() < WITHIN / 2);
+        assert!(files.with(path, || Ok(())).now_or_never().expect("it does not wait").is_err());
         release.send(()).unwrap();
         while files.hangs(path) {
             tokio::task::yield_now().await;

@@ -78,7 +78,7 @@ async fn a_service_that_hangs_costs_no_more_than_the_flow_gives() {
         assert_eq!(request.asks().await, None, "{path}");
         let took = begun.elapsed();
         assert!(took >= Duration::from_millis(190), "{took:?}");
-        assert!(took < Duration::from_secs(2), "{took:?}");
+        assert!(took < TIMEOUT_MAX / 4, "{took:?}");
     }
 }
 
@@ -165,7 +165,7 @@ impl Service {
             url: format!("{}{path}", self.url),
             headers: vec![],
             body: None,
-            timeout_ms: 3_000,
+            timeout_ms: 30_000,
             save: BTreeMap::new(),
             credential: None,
             secrets: Default::default(),

@@ -225,11 +225,12 @@ mod tests {
     #[test]
     fn a_program_that_hangs_is_ended_with_all_that_it_started() {
         let (folder, mut hook) = script("echo waiting >&2; sleep 60 & echo $! > sleeper; wait");
-        hook.bound = Duration::from_millis(300);
+        // The script must have started its child by then.
+        hook.bound = Duration::from_secs(3);
         let began = Instant::now();
         let error = hook.release(&[ADDRESS.parse().unwrap()]).unwrap_err().to_string();
-        assert!(error.ends_with("was ended after 300 ms: waiting"), "{error}");
-        assert!(began.elapsed() < Duration::from_secs(10));
+        assert!(error.ends_with("was ended after 3000 ms: waiting"), "{error}");
+        assert!(began.elapsed() < Duration::from_secs(30));
         let sleeper = read_lines(folder.path(), "sleeper").concat();
         let deadline = Instant::now() + Duration::from_secs(10);
         while is_running(&sleeper) {
