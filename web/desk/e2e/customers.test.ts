@@ -91,6 +91,21 @@ async function action(name: string): Promise<void> {
   await page.getByRole("menuitem", { name }).click();
 }
 
+/** The page gets no answer from a URL with this end until the returned function is called. */
+async function holdAnswers(end: string): Promise<() => Promise<void>> {
+  const hold = await page.evaluateHandle((end) => {
+    const [send, hold] = [window.fetch, { release: (): void => undefined }];
+    const released = new Promise<void>((release) => Object.assign(hold, { release }));
+    window.fetch = async (url, init) => {
+      const answer = await send(url, init);
+      if (answer.url.endsWith(end)) await released;
+      return answer;
+    };
+    return hold;
+  }, end);
+  return () => hold.evaluate(({ release }) => release());
+}
+
 // Each test builds on the one before.
 test.describe.configure({ mode: "serial" });
 
@@ -339,14 +354,19 @@ test("an edit keeps a colleague's edit, and another customer's number offers a m
   await page.keyboard.press("Enter");
   await button("Compare Z. Mueller").click();
   await page.getByText("Customer to keep").waitFor();
+  const answerMerge = await holdAnswers("/merge");
   await button("Merge").click();
-  await page.getByTestId("details").getByText("name: Z. Mueller").waitFor();
+  await expect.poll(async () => (await api<CustomerView>(`customers/${ZOE}`)).note).toMatch(/name: Z\. Mueller/);
 
+  // The duplicate's draft follows it, and the merge's late answer leaves that form open.
   await visit(`customers/${DUPLICATE}`);
+  await page.waitForURL(new RegExp(`${ZOE}\\?dialog=edit$`));
+  await Promise.all([page.getByText("Z. Mueller was merged into this customer.").waitFor(), answerMerge()]);
   await expect(field("Postal address")).toHaveValue("6 Oak Lane");
   await field("Postal address").press("Escape");
   await button("Discard changes").click();
   await page.waitForURL(new RegExp(`${ZOE}$`));
+  await page.getByTestId("details").getByText("name: Z. Mueller").waitFor();
   const entries = page.getByTestId("history").getByRole("listitem");
   await expect(entries).toHaveCount(25);
   await button("Show more").click();

@@ -9,6 +9,7 @@ import type { CustomerView } from "tandem-client";
 import { linkTo, useNavigateIfShown } from "../address";
 import { useDesk, useText } from "../context";
 import { FormNotice, useForm } from "../form";
+import { refreshed } from "../freshness";
 import { isSame } from "../merge";
 import { useRead } from "../read";
 import { Cancelled, Refused } from "../refused";
@@ -154,9 +155,12 @@ export default function CustomerForm({ customer, draftKey, close }: Props): Reac
     // Two customers cannot share an account number. The merge brings it over.
     const account = mergeWith && mergeWith === duplicates["account"] ? base.account : values.account;
     const json = bodyOf({ ...values, account }, version);
-    close(
-      await call("PUT /customers/{id}", { path: { id }, json }).catch((refusal: unknown) => explain(call, refusal)),
+    const saved = await call("PUT /customers/{id}", { path: { id }, json }).catch((refusal: unknown) =>
+      explain(call, refusal),
     );
+    // Until then, the merge would send the old version and ask about this draft.
+    if (mergeWith) await refreshed();
+    close(saved);
     if (mergeWith) navigate(version > 0 ? mergePath(id, mergeWith.id) : mergePath(mergeWith.id, id));
   }
 

@@ -30,7 +30,7 @@ export function OptOuts({ id }: { id: string }): ReactElement {
             <Mark tone={opted_out ? "held" : "free"}>{t(opted_out ? "optedOut" : "optedIn")}</Mark>
           </div>
         </div>
-        <Button size="small" aria-label={`${action} ${name} ${address}`} onClick={toggle}>
+        <Button size="small" disabled={work.isBusy} aria-label={`${action} ${name} ${address}`} onClick={toggle}>
           {action}
         </Button>
       </li>

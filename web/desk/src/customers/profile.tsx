@@ -5,7 +5,7 @@ import { lazy, type ReactElement, Suspense, useEffect } from "react";
 import { useNavigate } from "react-router";
 import type { CustomerView } from "tandem-client";
 
-import { useFilters } from "../address";
+import { useFilters, useNavigateIfShown } from "../address";
 import { Callable } from "../agent/callable";
 import { useModule } from "../branding";
 import { useDesk, useText } from "../context";
@@ -30,14 +30,19 @@ import { useFacts } from "./typed";
 
 const CustomerLeads = lazy(async () => ({ default: (await import("../campaigns/leads/customer")).CustomerLeads }));
 
-/** Leads to the customer that a duplicate was merged into. An unsaved edit of the duplicate goes along. */
+/**
+ * Leads to the customer that a duplicate was merged into. An unsaved edit of the duplicate goes along.
+ * If that customer has one too, it stays for the next visit.
+ */
 function Merged({ from, into }: { from: string; into: string }): undefined {
   const [drafts, navigate] = [useDrafts(), useNavigate()];
   useEffect(() => {
     const { [`customer.${from}`]: draft, [`customer.${into}`]: other } = drafts.all.get();
     const path = `/customers/${into}`;
-    if (draft && !other) drafts.set(`customer.${into}`, { ...draft, about: path, hash: `#${path}?dialog=edit` });
-    drafts.drop(`customer.${from}`);
+    if (draft && !other) {
+      drafts.set(`customer.${into}`, { ...draft, about: path, hash: `#${path}?dialog=edit` });
+      drafts.drop(`customer.${from}`);
+    }
     void navigate(draft ? `${path}?dialog=edit` : path, { replace: true });
   }, [drafts, navigate, from, into]);
 }
@@ -45,10 +50,9 @@ function Merged({ from, into }: { from: string; into: string }): undefined {
 export function Profile({ id }: { id: string }): ReactElement {
   const hasSales = useModule("sales");
   const { person } = useDesk();
-  const { role } = person;
   const seesLeads = useModule("campaigns") && isAtLeast(person, "supervisor", "campaigns");
   const { t } = useText();
-  const [{ dialog }, setFilters] = useFilters();
+  const [{ dialog }] = useFilters();
   const { answer: customer, error, failure } = useRead("GET /customers/{id}", { path: { id } });
   const { code, reason } = failure instanceof Refused ? failure.body : {};
   if (reason?.code === "customer-merged") return <Merged from={id} into={reason.params["into"] ?? ""} />;
@@ -62,7 +66,6 @@ export function Profile({ id }: { id: string }): ReactElement {
       </>
     );
   if (!customer) return error ? <Wrong error={error} /> : <Spin />;
-  const close = (): void => setFilters({ dialog: undefined, duplicate: undefined }, { replace: true });
   return (
     <>
       <a className="customer-back" href="#/customers">
@@ -81,6 +84,18 @@ export function Profile({ id }: { id: string }): ReactElement {
         </div>
         <Timeline id={id} />
       </div>
+      {dialog && <Dialog key={dialog} dialog={dialog} customer={customer} />}
+    </>
+  );
+}
+
+/** A write may be answered after its dialog has gone. It must then neither lead back here nor close another dialog. */
+function Dialog({ dialog, customer }: { dialog: string; customer: CustomerView }): ReactElement {
+  const { role } = useDesk().person;
+  const navigate = useNavigateIfShown();
+  const close = (): void => navigate(`/customers/${customer.id}`, { replace: true });
+  return (
+    <>
       {dialog === "edit" && <CustomerForm customer={customer} close={close} />}
       {dialog === "merge" && role !== "agent" && <Merge customer={customer} close={close} />}
       {dialog === "hold" && role === "administrator" && <LegalHold customer={customer} close={close} />}
