@@ -127,7 +127,7 @@ test("filtered leads are reset, one is edited and moved, and the list is removed
   await shows("210");
   await button("Move").click();
   await field("Campaign").fill("Summer");
-  await page.keyboard.press("Enter");
+  await page.locator(".ant-select-dropdown").getByTitle("Summer", { exact: true }).click();
   await field("List name").fill("From spring");
   await confirms("Move", 1);
   await shows("From spring");
