@@ -226,12 +226,17 @@ fn an_adopter_does_not_repeat_a_200_that_was_acknowledged() {
     let (mut cluster, _) = cluster("127.0.61.8", "loopback");
     let mut alice = caller(&cluster, 2, "echo");
     let audio = alice.is_told(200).audio();
+    let applied = || cluster.metric(2, "tandem_proposals_total{result=\"applied\"}").unwrap();
+    let before = applied();
     alice.acks("");
     // The ACK is committed a second after it came.
     let acked = Instant::now();
     for sample in (0x21..0x70).cycle().take_while(|_| acked.elapsed() < Duration::from_secs(2)) {
         alice.hears_itself(audio, sample);
     }
+    wait_until("the ACK is committed", A_MINUTE, || {
+        applied() > before && cluster.metric(2, "tandem_proposals_waiting") == Some(0.0)
+    });
     alice.left();
     cluster.nodes[1].kill();
     cluster.wait_for_owned_call(&[1, 3]);

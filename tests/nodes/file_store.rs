@@ -93,6 +93,7 @@ fn a_damaged_file_heals_by_itself_and_a_lost_one_is_reported_until_it_is_accepte
     wait_until("both are copied", A_MINUTE, || {
         cluster.metric(1, "tandem_recording_copies_total") == Some(2.0)
     });
+    wait_until("both are listed", A_MINUTE, || messages(&admin).len() == 2);
     let ids = messages(&admin);
     let folders = [1, 2].map(|node| cluster.nodes[node - 1].data.join("recordings"));
     let copies =

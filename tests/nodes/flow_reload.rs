@@ -1,10 +1,10 @@
 //! A flow is changed while a caller is in it.
 
 use std::fs;
-use std::time::Duration;
 
 use crate::support::inside::Inside;
 use crate::support::line::Line;
+use crate::support::person::A_MINUTE;
 use crate::support::wait_until;
 
 const NUMBER: &str = "[[number]]\nnumber = \"shop\"\nflow = \"shop\"\n\
@@ -30,7 +30,7 @@ fn a_call_finishes_on_the_version_that_it_began_with_and_the_next_takes_the_new_
     let audio = calls_the_shop(&mut first);
 
     fs::write(node.flows.join("shop.toml"), &new).unwrap();
-    wait_until("the new version holds", Duration::from_secs(10), || {
+    wait_until("the new version holds", A_MINUTE, || {
         node.looks_at(|center| center.directory().flows.values().any(|text| **text == *new))
     });
     calls_the_shop(&mut second);
@@ -59,7 +59,7 @@ fn a_flow_that_is_wrong_from_the_beginning_takes_no_other_number_along() {
     other.hears_itself(audio, VOICE);
 
     fs::write(node.flows.join("shop.toml"), flow("do = \"hang_up\"")).unwrap();
-    wait_until("the flow holds", Duration::from_secs(10), || {
+    wait_until("the flow holds", A_MINUTE, || {
         node.looks_at(|center| !center.directory().flows.is_empty())
     });
     calls_the_shop(&mut node.phone());

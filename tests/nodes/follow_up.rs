@@ -115,7 +115,7 @@ fn a_survey_fills_its_table_and_goes_on_when_the_job_leader_is_killed() {
     trunk.presses('4');
     trunk.is_hung_up();
     wait_until("the answer is in the table", A_MINUTE, || row(1) == "done reached 4 t");
-    assert_eq!(row(2), "invalid");
+    wait_until("the invalid row is marked", A_MINUTE, || row(2) == "invalid");
 
     let [one, two] = others(leader);
     cluster.nodes[one.min(two) - 1].kill();

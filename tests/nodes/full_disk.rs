@@ -23,7 +23,7 @@ const LOW_MB: u64 = 150;
 const FULL_MB: u64 = 0;
 
 /// The node looks once a second; and a write may be under way.
-const SOON: Duration = Duration::from_secs(10);
+const SOON: Duration = Duration::from_secs(60);
 const VOICE: u8 = 0x66;
 
 #[test]

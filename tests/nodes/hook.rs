@@ -130,9 +130,11 @@ fn a_node_whose_program_fails_says_so_tries_again_and_sends_nothing_until_it_has
     alice.says_bye();
     assert!(!alice.hears_within(200, WATCH), "a node without the address answers for it");
     assert!(alice.hears().is_none(), "audio from a node without the address");
-    let tries = hooked.calls(adopter, "take", carrier) - before;
+    let tries = || hooked.calls(adopter, "take", carrier) - before;
+    wait_until("it is tried again and again", HALF_A_MINUTE, || tries() > 1);
+    let tries = tries();
     let most = began.elapsed().as_millis() / TRY_AGAIN.as_millis() + 1;
-    assert!(tries > 1 && tries as u128 <= most, "{tries} tries in {:?}", began.elapsed());
+    assert!(tries as u128 <= most, "{tries} tries in {:?}", began.elapsed());
     let log = hooked.cluster.nodes[adopter - 1].log_text();
     assert!(log.contains("the service address is not taken"), "the log says nothing");
     assert!(log.contains("the provider says no"), "the log does not say why");

@@ -157,6 +157,8 @@ impl Authority {
             let log = fs::File::create(folder.join(program)).unwrap();
             let mut command = Command::new(program);
             command.args(arguments).env("PEBBLE_VA_NOSLEEP", "1");
+            // By default it rejects one good nonce in twenty, at random.
+            command.env("PEBBLE_WFE_NONCEREJECT", "0");
             command.stdout(log.try_clone().unwrap()).stderr(log);
             command.spawn().expect("pebble is installed (make test installs it)")
         };

@@ -46,7 +46,9 @@ fn the_first_node_with_an_empty_disk_does_not_displace_its_cluster() {
         real.wait_ready();
         assert!(!real.log_text().contains("this node is no member"), "{}", real.log_text());
     }
-    assert!(cluster.nodes[1..].iter().any(|real| real.log_text().contains(why)));
+    wait_until("a real node names it", HALF_A_MINUTE, || {
+        cluster.nodes[1..].iter().any(|real| real.log_text().contains(why))
+    });
     cluster.starts(1);
     ends_with(&mut cluster.nodes[0], "This data directory is not used again");
 

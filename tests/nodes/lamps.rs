@@ -2,6 +2,7 @@
 
 #![allow(clippy::print_stdout, reason = "what was measured is to be read")]
 
+use std::collections::VecDeque;
 use std::io::{Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream, UdpSocket};
 use std::path::Path;
@@ -60,6 +61,8 @@ struct Key {
     last_request: String,
     /// The CSeq of the last NOTIFY.
     notified: u32,
+    /// NOTIFYs that came over TCP before a response.
+    early: VecDeque<Request>,
 }
 
 impl Key {
@@ -75,6 +78,7 @@ impl Key {
             cseq: 0,
             last_request,
             notified: 0,
+            early: VecDeque::new(),
         }
     }
 
@@ -109,10 +113,16 @@ impl Key {
         Message::parse(&buffer[..length]).unwrap()
     }
 
-    /// Sends the last request. NOTIFYs that come meanwhile are repeated later.
+    /// Sends the last request. NOTIFYs that come meanwhile are repeated later, but only over UDP.
     fn repeats(&mut self) -> Response {
         self.send(self.last_request.clone().as_bytes());
-        std::iter::repeat_with(|| self.receive()).find_map(Message::into_response).unwrap()
+        loop {
+            match (self.receive(), &self.link) {
+                (Message::Response(response), _) => return response,
+                (Message::Request(notify), Link::Tcp(_)) => self.early.push_back(notify),
+                (Message::Request(_), Link::Udp(_)) => (),
+            }
+        }
     }
 
     /// The response to the request with credentials. The one without must be challenged.
@@ -147,7 +157,8 @@ impl Key {
     /// Answers NOTIFYs until one has this text. As a phone does, it follows their Contact and expects them in order.
     fn shows(&mut self, text: &str) -> Request {
         loop {
-            let notify = self.receive().into_request().unwrap();
+            let early = self.early.pop_front();
+            let notify = early.unwrap_or_else(|| self.receive().into_request().unwrap());
             let (cseq, contact) = (notify.cseq().number, notify.contact().unwrap().uri());
             self.node = (contact.host_ip().unwrap(), contact.port().unwrap()).into();
             self.send(Response::to_request(&notify, 200, None).build().as_bytes());

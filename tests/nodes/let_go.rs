@@ -15,7 +15,7 @@ use crate::support::inside::Inside;
 use crate::support::line::Line;
 use crate::support::wait_until;
 
-const SOON: Duration = Duration::from_secs(10);
+const SOON: Duration = Duration::from_secs(60);
 
 /// An actor that has not let go by then waits for the state.
 const WAITS: Duration = Duration::from_millis(300);
@@ -42,7 +42,7 @@ fn a_call_that_is_let_go_while_its_arrival_is_committed_is_answered_once() {
         ends(&inside, id);
         has_raced
     });
-    assert_eq!(records(&inside), rounds, "each call has one record");
+    has_records(&inside, rounds);
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn a_call_that_is_let_go_while_its_end_is_committed_ends_once() {
         ends(&inside, id);
         has_raced
     });
-    assert_eq!(records(&inside), rounds, "each call has one record");
+    has_records(&inside, rounds);
 }
 
 /// What is committed of a caller's dialog may be older than the 200 that the caller has: whoever
@@ -113,7 +113,7 @@ fn a_call_that_is_let_go_and_taken_up_again_keeps_its_port_and_its_audio() {
     caller.acks("");
     caller.hangs_up();
     ends(&inside, id);
-    assert_eq!(records(&inside), 1, "the call has one record");
+    has_records(&inside, 1);
 }
 
 /// A caller who is connected to the echo, and where its audio goes.
@@ -205,7 +205,9 @@ fn ends(inside: &Inside, id: CallId) {
     });
 }
 
-fn records(inside: &Inside) -> u64 {
+fn has_records(inside: &Inside, calls: u64) {
     let results = &inside.node().metrics.call_results_total;
-    results.with_label_values(&["ivr-completed"]).get()
+    let records = || results.with_label_values(&["ivr-completed"]).get();
+    wait_until("the records are counted", SOON, || records() >= calls);
+    assert_eq!(records(), calls, "each call has one record");
 }

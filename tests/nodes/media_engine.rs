@@ -24,7 +24,7 @@ const CALLER: PortKey = PortKey { call: 1, leg: 0 };
 const AGENT: PortKey = PortKey { call: 1, leg: 1 };
 const THIRD: PortKey = PortKey { call: 1, leg: 2 };
 /// How long something may take on a machine that is busy with other tests.
-const PATIENCE: Duration = Duration::from_secs(10);
+const PATIENCE: Duration = Duration::from_secs(60);
 
 #[test]
 fn two_legs_with_one_codec_hear_each_other_unchanged() {
@@ -226,13 +226,17 @@ fn a_recording_holds_both_voices() {
     plan.record = tap(1);
     let mut agent = site.phone_with(AGENT, plan);
     let voices = [voice(300.0, 1.0), voice(700.0, 1.0)];
+    let began = Instant::now();
     for frame in 0..50 {
         caller.says_frame(&voices[0][frame * 160..][..160]);
         agent.says_frame(&voices[1][frame * 160..][..160]);
-        std::thread::sleep(Duration::from_millis(20));
+        // Delays must not add up, because the recording follows the clock.
+        let next = Duration::from_millis(20) * (frame as u32 + 1);
+        std::thread::sleep(next.saturating_sub(began.elapsed()));
     }
     agent.hears(1);
-    assert!(site.engine.stats().recording_sync_micros > 0, "it is on the disk already");
+    // It reaches the disk while the ports are still open.
+    wait_until(|| site.engine.stats().recording_sync_micros > 0);
     site.engine.close(CALLER);
     site.engine.close(AGENT);
     drop(site);

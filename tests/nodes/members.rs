@@ -165,7 +165,9 @@ fn a_node_that_does_not_lead_or_has_no_leader_says_nothing_wrong() {
     let all_are = |what, key: &str, node| {
         items(&cluster, node, what, "admin").iter().filter(|item| item[key] == true).count()
     };
-    assert_eq!((all_are("members", "reachable", asked), all_are("nodes", "up", asked)), (3, 3));
+    wait_until("it says that all are heard", HALF_A_MINUTE, || {
+        (all_are("members", "reachable", asked), all_are("nodes", "up", asked)) == (3, 3)
+    });
     let token = cluster.log_in(asked, "admin").unwrap();
     done(ctl(&cluster, asked, &["transfer", &asked.to_string()]));
     wait_until("another one leads", HALF_A_MINUTE, || cluster.leader() == asked);

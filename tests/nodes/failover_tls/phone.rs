@@ -30,6 +30,8 @@ pub(super) struct Phone {
     udp: UdpSocket,
     stream: Option<(Box<dyn Stream>, StreamFramer)>,
     cseq: u32,
+    /// The CSeq of its last INVITE.
+    invited: u32,
     /// What has come and was not waited for yet.
     unread: Vec<Message>,
     /// The requests that were waited for. Their retransmissions are not new ones.
@@ -70,6 +72,7 @@ impl Phone {
             udp,
             stream: None,
             cseq: 0,
+            invited: 0,
             unread: Vec::new(),
             known: Vec::new(),
         }
@@ -138,6 +141,9 @@ impl Phone {
 
     pub(super) fn request(&mut self, method: &Method, dialog: &Dialog, headers: &str) {
         self.cseq += u32::from(*method != Method::Ack);
+        if *method == Method::Invite {
+            self.invited = self.cseq;
+        }
         let (Dialog { from, to, call_id }, cseq, user) = (dialog, self.cseq, self.user);
         let (target, via) = (to.split(['<', '>']).nth(1).unwrap(), self.transport.via_name());
         let head = format!(
@@ -220,10 +226,12 @@ impl Phone {
         self.request_where(&Method::Invite, |invite| invite.to_tag().is_some())
     }
 
-    /// The next final response to a request of this method.
+    /// The next final response to a request of this method. The 200 of an earlier INVITE may be repeated, also over TCP.
     pub(super) fn response(&mut self, method: &Method) -> Response {
+        let invited = self.invited;
         self.response_where(|response| {
-            response.cseq().method == *method && !response.is_provisional()
+            let is_stale = *method == Method::Invite && response.cseq().number != invited;
+            response.cseq().method == *method && !response.is_provisional() && !is_stale
         })
     }
 
