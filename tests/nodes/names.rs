@@ -14,9 +14,8 @@ use hickory_resolver::proto::rr::{Name, RData, Record};
 
 use crate::support::inside::Inside;
 use crate::support::line::Line;
+use crate::support::person::A_MINUTE;
 use crate::support::wait_until;
-
-const SOON: Duration = Duration::from_secs(10);
 
 const OUT: &str = "start = \"out\"\n[steps.out]\ndo = \"transfer\"\nnumber = \"94711\"\n";
 
@@ -78,7 +77,7 @@ fn an_answer_is_used_for_as_long_as_nobody_gives_another_and_a_line_in_the_hosts
     dns.is_silent.store(true, Ordering::Relaxed);
     let asked = dns.asked.load(Ordering::Relaxed);
     // Its time to live is a second, and is taken for five.
-    wait_until("it is asked again", SOON, || dns.asked.load(Ordering::Relaxed) > asked);
+    wait_until("it is asked again", A_MINUTE, || dns.asked.load(Ordering::Relaxed) > asked);
     let began = Instant::now();
     calls_out(&mut node.phone(), &mut trunk);
     assert!(began.elapsed() < Duration::from_secs(1), "{:?}", began.elapsed());
@@ -132,7 +131,8 @@ fn new_callers_wait_no_longer_while_dns_a_web_service_and_a_trunk_hang() {
     let while_hanging = slowest(&node);
     drop((waiting, silent));
     println!("the slowest of 30 answers: {before:?}, and {while_hanging:?} while all of them hang");
-    assert!(while_hanging < before + Duration::from_millis(50), "{before:?} {while_hanging:?}");
+    // The shortest of these waits, the one for DNS, takes two seconds.
+    assert!(while_hanging < before + Duration::from_millis(500), "{before:?} {while_hanging:?}");
 }
 
 /// The slowest answer but one of 30, in the best of three rounds: what the machine does besides is in one of
@@ -189,8 +189,10 @@ fn node_with(
     more: &str,
     flows: &[(&str, &str)],
 ) -> Inside {
+    // A debug build would take a burst of calls for overload, and refuse the next ones.
     let entries = format!(
-        "[[number]]\nnumber = \"out\"\nflow = \"out\"\n[[trunk]]\nname = \"main\"\n\
+        "[limits]\ntask_delay_ms_max = 10000\n\
+         [[number]]\nnumber = \"out\"\nflow = \"out\"\n[[trunk]]\nname = \"main\"\n\
          address = \"{trunk}\"\nprefix = \"9\"\npriority = 1\nresponse_seconds = 1\n{more}"
     );
     let flows = [&[("out", OUT)], flows].concat();

@@ -9,13 +9,14 @@ use crate::support::cluster::metrics::metrics;
 use crate::support::cluster::{Cluster, others};
 use crate::support::linphone::Linphone;
 use crate::support::network::{Host, Network};
+use crate::support::person::A_MINUTE;
 use crate::support::softphone::Softphone;
 use crate::support::{Node, fresh_directory, wait_until};
 
 const NODE: &str = "198.51.100.10";
 const CALLER: f64 = 700.0;
 /// Well below the 32 s after which everybody gives up.
-const SOON: Duration = Duration::from_secs(10);
+const SOON: Duration = Duration::from_secs(20);
 
 /// Numbers that lead to the phones of an agent.
 const PHONES: &str = "[[number]]\nnumber = \"at-ana\"\ntarget = \"sip:ana@tandem\"\n\
@@ -53,6 +54,11 @@ pub(crate) fn cluster_on_the_public_net_with(change: impl Fn(String) -> String) 
     let takeover = "[takeover]\nmode = \"hook\"\nhook = \"/bin/true\"\n";
 
     Cluster::start_with("198.51.100.1", 15, |_, text| change(text) + "\n" + PHONES + takeover)
+}
+
+/// baresip prints the number of its bindings when a REGISTER is granted.
+fn is_registered(phone: &Softphone) {
+    wait_until("the phone is registered", A_MINUTE, || phone.log().contains(" binding"));
 }
 
 #[test]
@@ -113,7 +119,7 @@ fn linphone_at_home_is_called_and_stays_in_the_call_until_it_is_hung_up() {
     let mut router = net.router("198.51.100.20", "192.168.1.1", 20);
     let home = router.host("192.168.1.10");
     let ben = Linphone::of_agent_on(&home, "ben", NODE, "tcp", 1_500.0);
-    wait_until("it is registered", SOON, || {
+    wait_until("it is registered", A_MINUTE, || {
         let metrics = machine.inside(|| metrics(http)).unwrap();
         metrics.lines().any(|line| line == "tandem_sip_registrations 1")
     });
@@ -141,7 +147,7 @@ fn linphone_on_tcp_hangs_up_and_the_caller_is_released_19_1_1() {
     let http = node.http;
     let office = net.host("198.51.100.30");
     let mut ben = Linphone::tcp_only_on(&office, "ben", NODE, 1_500.0);
-    wait_until("it is registered", SOON, || {
+    wait_until("it is registered", A_MINUTE, || {
         let metrics = machine.inside(|| metrics(http)).unwrap();
         metrics.lines().any(|line| line == "tandem_sip_registrations 1")
     });
@@ -169,7 +175,9 @@ fn of_two_phones_of_one_person_one_has_the_call_and_the_other_is_free() {
     });
     let outside = net.host("198.51.100.31");
     let mut caller = Softphone::of_caller_on(&outside, "4711", sip, "udp", CALLER);
-    std::thread::sleep(Duration::from_secs(3));
+    for (phone, _) in &phones {
+        is_registered(phone);
+    }
     caller.types(&format!("/dial sip:at-ana@{NODE}\n"));
     wait_until("one of them is free again", SOON, || {
         phones.iter().any(|(phone, _)| phone.has_ended_a_call())
@@ -199,7 +207,7 @@ fn a_phone_at_home_is_called_from_each_node_and_keeps_its_call_when_that_node_di
     let ben = Softphone::of_agent_on(&home, "ben", cluster.sip(other), "udp", 1_500.0);
     let outside = net.host("198.51.100.31");
     let mut caller = Softphone::of_caller_on(&outside, "4711", cluster.sip(carrier), "udp", CALLER);
-    wait_until("the phone is registered", SOON, || {
+    wait_until("the phone is registered", A_MINUTE, || {
         cluster.metric(carrier, "tandem_sip_registrations") == Some(1.0)
     });
     caller.types(&format!("/dial sip:at-ben@{}\n", cluster.sip(carrier)));
@@ -223,7 +231,7 @@ fn linphone_on_tcp_hangs_up_after_a_takeover_19_1_1() {
     let mut ben = Linphone::tcp_only_on(&office, "ben", &sip.ip().to_string(), 1_500.0);
     let outside = net.host("198.51.100.31");
     let mut caller = Softphone::of_caller_on(&outside, "4711", sip, "udp", CALLER);
-    wait_until("the phone is registered", SOON, || {
+    wait_until("the phone is registered", A_MINUTE, || {
         cluster.metric(carrier, "tandem_sip_registrations") == Some(1.0)
     });
     caller.types(&format!("/dial sip:at-ben@{sip}\n"));
@@ -296,7 +304,7 @@ fn a_phone_that_registers_through_kamailio_is_called_through_it() {
     let proxy: SocketAddr = "198.51.100.40:5060".parse().unwrap();
     let ben = Softphone::of_agent_on(&desk, "ben", proxy, "udp", 1_500.0);
     let mut caller = Softphone::of_caller_on(&outside, "4711", sip, "udp", CALLER);
-    std::thread::sleep(Duration::from_secs(4));
+    is_registered(&ben);
     caller.types(&format!("/dial sip:at-ben@{NODE}\n"));
     caller.hears(1_500.0, true);
     ben.hears(CALLER, true);

@@ -1,8 +1,6 @@
 //! Outgoing calls that fail, on the wire and in the API: the status and cause are kept, a phone that rang is not
 //! called again, and redirects are followed in order. The rules themselves are tested in `center`.
 
-use std::time::Duration;
-
 use serde_json::json;
 use tandem_client::protocol::{Do, EventView, FailureReason};
 use tandem_client::{Client, News, Options};
@@ -10,18 +8,16 @@ use tokio::runtime::Runtime;
 
 use crate::support::inside::Inside;
 use crate::support::line::Line;
-use crate::support::person::Person;
-
-const SOON: Duration = Duration::from_secs(20);
+use crate::support::person::{A_MINUTE, Person};
 
 /// Ana's phone is at port 5070. The trunks `main` at 5091 and `spare` at 5092 take what begins with 9.
-fn node_at(ip: &str) -> Inside {
+fn node_at(ip: &str, response_seconds: u32) -> Inside {
     let entries = format!(
         "[http]\nlisten = \"{ip}:8080\"\n\
          [[number]]\nnumber = \"out\"\noutside = \"94711\"\n\
          [[agent]]\nid = \"ana\"\npassword = \"ana\"\nrole = \"supervisor\"\ndevice = \"sip:ana@{ip}:5070\"\n\
          [[trunk]]\nname = \"main\"\naddress = \"sip:{ip}:5091\"\nprefix = \"9\"\n\
-         strip_prefix = true\npriority = 1\nresponse_seconds = 1\n\
+         strip_prefix = true\npriority = 1\nresponse_seconds = {response_seconds}\n\
          [[trunk]]\nname = \"spare\"\naddress = \"sip:{ip}:5092\"\nprefix = \"9\"\nstrip_prefix = true\n"
     );
     Inside::start(ip, &entries, &[])
@@ -37,7 +33,7 @@ fn calls_out(node: &Inside) -> Line {
 /// The response has two Reason headers, of which Q.850 counts: <https://github.com/asterisk/asterisk/pull/161>.
 #[test]
 fn a_wrong_number_is_shown_at_the_desk_and_kept_in_the_customers_history() {
-    let node = node_at("127.0.0.181");
+    let node = node_at("127.0.0.181", 32);
     let api = node.serves_http();
     let (mut phone, mut main) = (node.phone_at(5070), node.phone_at(5091));
     let runtime = Runtime::new().unwrap();
@@ -51,7 +47,7 @@ fn a_wrong_number_is_shown_at_the_desk_and_kept_in_the_customers_history() {
     phone.answers(200, "", &answer);
     assert_eq!(main.is_invited().target(), "sip:0049305551601@127.0.0.181:5091");
     main.answers(503, "Reason: SIP;cause=503;text=\"a, b\"\r\nReason: Q.850;cause=1\r\n", "");
-    let cleared = tokio::time::timeout(SOON, async {
+    let cleared = tokio::time::timeout(A_MINUTE, async {
         loop {
             let Some(News::Events(events)) = news.next().await else { continue };
             for event in events.events {
@@ -78,7 +74,7 @@ fn a_wrong_number_is_shown_at_the_desk_and_kept_in_the_customers_history() {
 
 #[test]
 fn a_phone_that_rang_is_not_called_by_the_next_trunk() {
-    let node = node_at("127.0.0.182");
+    let node = node_at("127.0.0.182", 32);
     let (mut main, mut spare) = (node.phone_at(5091), node.phone_at(5092));
     let early_media = main.sdp("sendrecv");
     for (progress, sdp) in [(180, ""), (183, &*early_media)] {
@@ -102,7 +98,7 @@ fn a_phone_that_rang_is_not_called_by_the_next_trunk() {
 #[test]
 fn the_contacts_of_a_redirect_are_tried_by_their_q_8_1_3_4() {
     let ip = "127.0.0.183";
-    let node = node_at(ip);
+    let node = node_at(ip, 1);
     let [mut main, mut silent, mut busy, mut last] =
         [5091, 5093, 5094, 5095].map(|port| node.phone_at(port));
     let mut caller = calls_out(&node);

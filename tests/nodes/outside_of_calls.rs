@@ -10,8 +10,8 @@ use tandem_sip::wire::{HeaderName, Message, Method, Response, Uri};
 use crate::support::inside::Inside;
 use crate::support::wait_until;
 
-/// How long an answer may take on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// How long an answer may take on a busy machine. A node remembers its answers for 32 s.
+const PATIENCE: Duration = Duration::from_secs(20);
 
 const ENTRIES: &str = "[[number]]\nnumber = \"echo\"\necho = true\n\
                        [[agent]]\nid = \"ana\"\nphone_password = \"secret\"\n";
@@ -85,10 +85,17 @@ impl Phone {
         None
     }
 
-    /// Sends it; the final response.
+    /// Sends it; the final response. Late copies of the responses to earlier requests are passed over.
     fn is_told(&self, text: &str) -> Response {
         self.send(text);
-        self.hears_within(PATIENCE).expect("a final response")
+        let deadline = Instant::now() + PATIENCE;
+        loop {
+            let left = deadline.saturating_duration_since(Instant::now());
+            let response = self.hears_within(left).expect("a final response with its branch");
+            if text.contains(&format!(";branch={}\r\n", response.branch().unwrap())) {
+                return response;
+            }
+        }
     }
 
     fn asks(&mut self, ask: Ask<'_>) -> Response {

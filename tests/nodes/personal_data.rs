@@ -471,11 +471,13 @@ fn shows_events_and_totals(cluster: &Cluster, node: usize, admin: &Person) {
         (r#"items{feature="knowledge",name="published"}"#, 2.0),
         (r#"items{feature="training",name="valid_certificates"}"#, 0.0),
     ] {
-        assert_eq!(
-            cluster.metric(node, &format!("tandem_feature_{gauge}")),
-            Some(value),
-            "{gauge}"
-        );
+        // A scrape leaves out the figures that it cannot read in time.
+        let mut shown = None;
+        wait_until(gauge, A_MINUTE, || {
+            shown = cluster.metric(node, &format!("tandem_feature_{gauge}"));
+            shown.is_some()
+        });
+        assert_eq!(shown, Some(value), "{gauge}");
     }
     let of_sue = Person::at(admin.at, "sue").gets("totals");
     assert_eq!(column(&of_sue[0]["waiting"], "queue"), json!(["other", "other"]));

@@ -19,26 +19,34 @@ use crate::support::{fresh_directory, program, wait_until};
 
 const ADDRESS: &str = "127.0.0.9";
 /// Well below Timer H.
-const SOON: Duration = Duration::from_secs(8);
+const SOON: Duration = Duration::from_secs(20);
 
 #[test]
 fn refused_calls_that_nobody_acknowledges_hold_no_place_and_no_port() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
-    let running = runtime.block_on(start(config())).unwrap();
+    let mut config = config();
+    // Only the lack of a place may refuse a call here.
+    config.limits.task_delay_ms_max = DelayMs::of::<10_000>();
+    let running = runtime.block_on(start(config)).unwrap();
     let node = &running.node;
     wait_until("the directory holds", SOON, || {
         node.replica.read_local(|machine| !machine.center().directory().numbers.is_empty())
     });
     let sip: SocketAddr = format!("{ADDRESS}:5060").parse().unwrap();
 
-    for _ in 0..5 {
+    let have_ended = |calls: usize| {
+        wait_until("the refused call has ended", SOON, || node.router.calls_ended() == calls);
+    };
+    for round in 0..5 {
         let mut stranger = Line::new(ADDRESS, sip);
         let sdp = stranger.sdp("sendrecv");
         stranger.calls("stranger", "nobody", &sdp);
         stranger.is_told(404);
+        have_ended(2 * round + 1);
         let mut deaf = Line::new(ADDRESS, sip);
         deaf.calls("deaf", "echo", "v=0\r\nno SDP\r\n");
         deaf.is_told(400);
+        have_ended(2 * round + 2);
     }
     assert_eq!((node.router.calls_ended(), node.router.calls_active()), (10, 10));
     wait_until("their ports are free", SOON, || node.engine.stats().pairs_in_use == 0);

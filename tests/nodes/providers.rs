@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::net::{SocketAddr, UdpSocket};
+use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicBool, AtomicU16, Ordering};
 use std::sync::{Arc, Mutex};
@@ -413,9 +413,11 @@ impl Kamailio {
             .expect("kamailio is installed");
         let address = SocketAddr::new(ip.parse().unwrap(), port);
         let proxy = Self { address, process: child };
+        // Trying to bind the port could take it from Kamailio.
+        let octets = ip.parse::<Ipv4Addr>().unwrap().octets();
+        let local = format!(": {:08X}:{port:04X} ", u32::from_ne_bytes(octets));
         wait_until("Kamailio has its socket", SOON, || {
-            let bound = UdpSocket::bind((ip, port));
-            bound.is_err_and(|error| error.kind() == std::io::ErrorKind::AddrInUse)
+            fs::read_to_string("/proc/net/udp").unwrap().contains(&local)
         });
         proxy
     }

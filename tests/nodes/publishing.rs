@@ -14,6 +14,7 @@ use tandem_settings::config::types::Secret;
 use tandem_settings::passwords::hash;
 
 use crate::support::cluster::{Cluster, others};
+use crate::support::person::Person;
 use crate::support::softphone::Softphone;
 use crate::support::{fresh_directory, get, program, request_within, wait_until};
 
@@ -119,8 +120,7 @@ fn what_is_published_at_one_node_holds_on_all_until_it_is_withdrawn() {
     assert_eq!(office.publishes(0, &edited, "again").0, 409, "somebody was faster");
 
     // Her phone registers at one node, and is called from another, whoever leads.
-    let is_known = || cluster.log_in(elsewhere, "eva").is_some();
-    wait_until("eva is known elsewhere", HALF_A_MINUTE, is_known);
+    Person::at(cluster.http(elsewhere), "eva");
     let phone = Softphone::of_agent("eva", "127.0.48.51", cluster.sip(elsewhere), EVA);
     cluster.nodes[leader - 1].kill();
     wait_until("another one leads, and knows the phone", HALF_A_MINUTE, || {
@@ -221,8 +221,7 @@ fn what_is_published_at_one_node_holds_on_all_until_it_is_withdrawn() {
     let (status, answer) = office.publishes(revision, &large, "a large house");
     assert_eq!(status, 200, "{answer}");
     let revision = answer["revision"].as_u64().unwrap();
-    let is_known = || cluster.log_in(elsewhere, "p4999").is_some();
-    wait_until("the last of the house is known elsewhere", HALF_A_MINUTE, is_known);
+    Person::at(cluster.http(elsewhere), "p4999");
 
     // The files hold again, and Eva is not in them.
     let (status, _) = office.asks("PUT", "", &json!({ "over": revision, "draft": null }));

@@ -74,6 +74,12 @@ fn a_recording_outlives_the_disk_of_its_node_and_any_node_serves_it() {
     let id = recordings(&nodes[0].data).remove(0);
     let written = fs::read(nodes[0].data.join("recordings").join(format!("{id}.0.wav"))).unwrap();
     let tokens = [2, 3].map(|node| token(http(node)));
+    for (node, token) in [2, 3].into_iter().zip(&tokens) {
+        wait_until("the node knows of the copy", HALF_A_MINUTE, || {
+            let parts = json(http(node), &format!("/api/v1/recordings/{id}/parts"), token);
+            parts["parts"][0]["places"] == serde_json::json!([1, 2])
+        });
+    }
 
     // Node 1 and its disk are lost. The copy is on node 2; node 3 has nothing of it.
     nodes[0].kill();

@@ -354,7 +354,8 @@ fn converted_without_node_3() -> (PathBuf, [Node; 2]) {
     std::fs::remove_file(hold).unwrap();
     nodes.iter_mut().for_each(Node::wait_ready);
     assert_eq!(operator_at(&nodes[0]).gets("status")["agreed"], NEWEST);
-    assert!(!folder.join("data2").join(file).exists(), "the choice holds for one conversion");
+    let choice = folder.join("data2").join(file);
+    wait_until("the choice holds for one conversion", HALF_A_MINUTE, || !choice.exists());
     (folder, nodes)
 }
 

@@ -122,8 +122,11 @@ fn put(cluster: &Cluster, path: &str) {
 }
 
 fn is_equal(admin: &Person) {
-    let audit = admin.gets("audit");
-    assert!(audit["good"] == true && audit["covers"].to_string().contains(EQUAL), "{audit}");
+    wait_until(EQUAL, A_MINUTE, || {
+        let audit = admin.gets("audit");
+        assert_eq!(audit["good"], true, "{audit}");
+        audit["covers"].to_string().contains(EQUAL)
+    });
 }
 
 fn sql(data: &Path, text: &str) {

@@ -1,16 +1,12 @@
 //! An agent's phone transfers with its own buttons: it has asked a colleague in a second call, and
 //! sends a REFER with Replaces in the first (RFC 3515, RFC 3891, RFC 5589 §7).
 
-use std::time::Duration;
-
 use tandem_center::CallId;
 
 use crate::support::inside::Inside;
-use crate::support::line::Line;
+use crate::support::line::{Line, PATIENCE};
 use crate::support::side::{Side, both_hear, follows, is_over, picks_up, talks_through_sales};
 use crate::support::wait_until;
-
-const PATIENCE: Duration = Duration::from_secs(10);
 
 /// G.711 µ-law: what each of the three says.
 const CALLER: u8 = 0x11;

@@ -2,18 +2,15 @@
 //! down at a phone that registers under its own name. All of it by real SIP.
 
 use std::net::SocketAddr;
-use std::time::Duration;
 
 use tandem_center::{AgentCommand, AgentId, CommandId, SessionId, WantedState};
 use tandem_sip::auth::{self, Credentials};
 use tandem_sip::wire::{Message, Method, Response, Uri};
 
 use crate::support::inside::Inside;
-use crate::support::line::Line;
+use crate::support::line::{Line, PATIENCE};
 use crate::support::side::{Side, both_hear, is_over, picks_up};
 use crate::support::wait_until;
-
-const PATIENCE: Duration = Duration::from_secs(10);
 
 const ENTRIES: &str = r#"
 [[calendar]]
