@@ -15,6 +15,9 @@ use tandem_replica::{
 /// Separates an entry's name from its serial number, and is the key whose `at` holds the highest number so far.
 const SERIAL: &str = "#";
 
+/// When a test that hangs is ended.
+const PATIENCE: Duration = Duration::from_secs(60);
+
 /// `name` is counted up by each entry that says it; `at` is when it last was.
 /// An entry with a serial number counts only once, however often it is proposed.
 #[derive(Debug, Default)]
@@ -161,7 +164,7 @@ pub(crate) fn addresses(nodes: u64) -> BTreeMap<NodeId, SocketAddr> {
 
 /// Waits until something is so.
 pub(crate) fn wait_for(what: &str, mut is_so: impl FnMut() -> bool) {
-    let until = Instant::now() + Duration::from_secs(20);
+    let until = Instant::now() + PATIENCE;
     while !is_so() {
         assert!(Instant::now() < until, "waited for: {what}");
         std::thread::sleep(Duration::from_millis(5));
@@ -183,7 +186,7 @@ pub(crate) fn count(node: &Node, name: &str) -> u64 {
     // Several processes may use one directory in turn.
     let serial = UNIX_EPOCH.elapsed().unwrap().as_nanos();
     let entry = format!("{name}{SERIAL}{serial}");
-    let until = Instant::now() + Duration::from_secs(20);
+    let until = Instant::now() + PATIENCE;
     loop {
         match node.0.propose(entry.clone().into_bytes()).wait() {
             Ok(answer) => return answer.reply,

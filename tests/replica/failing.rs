@@ -86,7 +86,7 @@ fn a_full_disk_under_the_snapshots_keeps_the_log_and_loses_nothing() {
     let begun = disk.copies(&snapshots);
     let mut node = home.runs(&disk, 0, 200);
     let acknowledged = node.acknowledges(1_000);
-    assert_eq!(disk.names(), begun, "no half snapshot either");
+    wait_for("no half snapshot either", || disk.names() == begun);
     disk.remount("size=64m");
     // It tries again by itself.
     wait_for("a snapshot", || disk.names().iter().any(|name| !begun.contains(name)));

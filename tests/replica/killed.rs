@@ -1,6 +1,6 @@
 //! kill -9 at any moment: what was acknowledged is there after the restart.
 
-use crate::counter::{counted, start, steps, wait_for};
+use crate::counter::{count, counted, start, steps, wait_for};
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
@@ -65,7 +65,8 @@ fn what_was_acknowledged_survives_kill_9() {
     }
     let node = start(1, data.path(), &BTreeMap::new(), |_| ()).unwrap();
     wait_for("what was acknowledged", || counted(&node, "a") >= acknowledged);
-    let count = counted(&node, "a");
+    // The log may hold entries that were never acknowledged. They are applied before a new one.
+    let count = count(&node, "a");
     crate::counter::stop(node);
     let expected: Vec<_> = (1..=count).map(|count| format!("a={count}")).collect();
     assert_eq!(steps(&data.path().join("node1")), expected, "each record once");

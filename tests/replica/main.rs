@@ -20,6 +20,9 @@ use std::time::Duration;
 use tandem_cluster::MembershipChange;
 use tandem_replica::{ProposalError, StartError};
 
+/// An election timeout of two seconds, for tests in which something must happen before it.
+const SLOW_ELECTION_TICKS: usize = 80;
+
 #[test]
 fn a_single_node_needs_no_configuration_and_keeps_its_state() {
     let data = tempfile::tempdir().unwrap();
@@ -119,7 +122,7 @@ fn three_nodes_agree_and_survive_the_end_of_their_leader() {
     stop(nodes.remove(old));
     assert_eq!(count(&nodes[0], "a"), 4);
     let back = start(id, data.path(), &members, |_| ()).unwrap();
-    wait_for("catching up", || counted(&back, "a") == 4);
+    wait_for("catching up", || nodes.iter().chain([&back]).all(|node| counted(node, "a") == 4));
     let times: Vec<_> =
         nodes.iter().chain([&back]).map(|n| n.0.read_local(|c| c.counts.clone())).collect();
     assert_eq!((&times[0], &times[1]), (&times[1], &times[2]), "the same time everywhere");
@@ -131,8 +134,11 @@ fn three_nodes_agree_and_survive_the_end_of_their_leader() {
 fn a_leader_that_is_stopped_hands_over_first() {
     let data = tempfile::tempdir().unwrap();
     let members = addresses(3);
+    let slow = |config: &mut tandem_replica::ReplicaConfig| {
+        config.election_ticks = SLOW_ELECTION_TICKS;
+    };
     let mut nodes: Vec<_> =
-        (1..=3).map(|n| start(n, data.path(), &members, |_| ()).unwrap()).collect();
+        (1..=3).map(|n| start(n, data.path(), &members, slow).unwrap()).collect();
     nodes.iter().for_each(|node| {
         count(node, "a");
     });
@@ -152,6 +158,7 @@ fn without_a_majority_nothing_is_promised() {
     let members = addresses(3);
     let quick = |config: &mut tandem_replica::ReplicaConfig| {
         config.proposal_timeout = Duration::from_millis(300);
+        config.election_ticks = SLOW_ELECTION_TICKS;
     };
     let mut nodes: Vec<_> =
         (1..=3).map(|n| start(n, data.path(), &members, quick).unwrap()).collect();
@@ -192,8 +199,11 @@ fn a_node_that_joins_gets_state_and_records_by_snapshot() {
     wait_for("promotion", || runtime.block_on(node.0.change(promote.clone())).is_ok());
     assert_eq!(count(&node, "a"), 21);
     wait_for("the entry", || counted(&joining, "a") == 21);
-    node.0.transfer_leader(second);
-    wait_for("the leader", || joining.0.status().role.leading);
+    // Raft gives up a transfer after one election timeout.
+    wait_for("the leader", || {
+        node.0.transfer_leader(second);
+        joining.0.status().role.leading
+    });
     assert_eq!(count(&joining, "a"), 22);
     stop(node);
     stop(joining);
@@ -278,8 +288,8 @@ fn the_log_is_compacted_and_a_late_node_catches_up() {
     }
     wait_for("compaction", || nodes.iter().all(|node| node.0.status().log.0 > 100));
     let late = start(id, data.path(), &members, often).unwrap();
-    wait_for("catching up", || counted(&late, "a") == 201);
     nodes.push(late);
+    wait_for("catching up", || nodes.iter().all(|node| counted(node, "a") == 201));
     nodes.into_iter().for_each(stop);
     for node in 1..=3 {
         let steps = steps(&data.path().join(format!("node{node}")));
