@@ -73,9 +73,11 @@ fn calls_are_made() {
 fn panels_have_data(prometheus: &Prometheus) {
     let expressions = expressions();
     assert!(expressions.len() > 50, "the dashboard was read: {}", expressions.len());
+    let asked = expressions.iter().map(|(_, expression)| expression.as_str());
+    let unanswered = prometheus.never_answers(asked.filter(|it| !EMPTY.contains(it)).collect());
     let mut empty = Vec::new();
-    for (panel, expression) in expressions {
-        if prometheus.ask(&expression).is_empty() && !EMPTY.contains(&&*expression) {
+    for (panel, expression) in &expressions {
+        if unanswered.contains(&expression.as_str()) {
             empty.push(format!("{panel}: {expression}"));
         }
     }
@@ -114,7 +116,7 @@ fn figures_moved(prometheus: &Prometheus) {
         r#"tandem_logins_total{result="done"} == 1"#,
         r#"tandem_http_requests_total{route="/api/v1/login"} == 1"#,
     ];
-    let still: Vec<_> = moved.iter().filter(|claim| prometheus.ask(claim).is_empty()).collect();
+    let still = prometheus.never_answers(moved.to_vec());
     assert!(still.is_empty(), "not so: {still:#?}\n{}", prometheus.all_figures());
 }
 

@@ -9,7 +9,7 @@ use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
@@ -70,6 +70,18 @@ impl Prometheus {
 
     pub(crate) fn waits_for(&self, expression: &str, what: &str) {
         wait_until(what, MINUTE, || !self.ask(expression).is_empty());
+    }
+
+    /// Those of the expressions that have no data within a minute. One late scrape hides all series until the next.
+    pub(crate) fn never_answers<'a>(&self, mut expressions: Vec<&'a str>) -> Vec<&'a str> {
+        let began = Instant::now();
+        loop {
+            expressions.retain(|expression| self.ask(expression).is_empty());
+            if expressions.is_empty() || began.elapsed() > MINUTE {
+                return expressions;
+            }
+            std::thread::sleep(Duration::from_millis(250));
+        }
     }
 
     /// The series that an instant query answers.
