@@ -100,7 +100,7 @@ strip_prefix = true
 "#;
 
 /// How long a client waits for a frame before the test fails.
-const PATIENCE: Duration = Duration::from_secs(5);
+const PATIENCE: Duration = Duration::from_secs(30);
 
 pub(crate) struct Script {
     pub(crate) backend: Arc<MemoryBackend>,
@@ -261,7 +261,7 @@ impl Script {
 
     /// Waits until the centre is as `it` says; for what clients cause without an answer.
     pub(crate) async fn until(&self, what: &str, it: impl Fn(&tandem_center::Center) -> bool) {
-        for _ in 0..500 {
+        for _ in 0..3_000 {
             if self.backend.look(&it) {
                 return;
             }

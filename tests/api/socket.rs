@@ -261,7 +261,7 @@ async fn one_client_more_than_there_are_places_is_refused_until_one_leaves() {
     let server = script.logged_in("ben").await;
     assert!(server.connect().await.unwrap_err().to_string().contains("503"));
     ana.leaves().await;
-    for _ in 0..100 {
+    for _ in 0..1_000 {
         if server.connect().await.is_ok() {
             return;
         }

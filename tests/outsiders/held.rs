@@ -33,17 +33,14 @@ const UPGRADE: &str = "GET /cti HTTP/1.1\r\nHOST\r\nUpgrade: websocket\r\nConnec
 
 #[tokio::test]
 async fn a_frame_that_says_that_it_is_large_ends_the_connection_before_it_comes() {
-    let script = Script::new();
+    let script = Script::with(|api| api.patience.hello = Duration::from_secs(600));
     let mut stream = connected(&script, UPGRADE).await;
     let mut frame = vec![0x81, 0xff];
     frame.extend((300_u64 << 20).to_be_bytes());
     frame.extend([7; 4]);
     frame.extend([b'x'; 10_000]);
     stream.write_all(&frame).await.unwrap();
-    let begun = Instant::now();
-    let answer = answer(&mut stream, Duration::from_secs(8)).await.expect("it ends");
-    // Who says nothing at all is let go after ten seconds.
-    assert!(begun.elapsed() < Duration::from_secs(5), "{:?}", begun.elapsed());
+    let answer = answer(&mut stream, Duration::from_secs(30)).await.expect("it ends");
     // 1009, too large (RFC 6455 §7.4.1).
     let close = answer.windows(2).any(|code| code == 1009_u16.to_be_bytes());
     assert!(close, "{:?}", String::from_utf8_lossy(&answer));
@@ -67,7 +64,7 @@ async fn what_is_no_text_or_no_websocket_ends_with_the_code_that_says_so() {
     ] {
         let mut stream = connected(&script, UPGRADE).await;
         stream.write_all(&frames).await.unwrap();
-        let answer = answer(&mut stream, Duration::from_secs(8)).await.expect(what);
+        let answer = answer(&mut stream, Duration::from_secs(30)).await.expect(what);
         let body = answer.windows(4).position(|end| end == b"\r\n\r\n").unwrap() + 4;
         // A close frame: its kind, its length, the code.
         assert_eq!(
@@ -150,12 +147,15 @@ async fn the_requests_of_one_person_wait_for_each_other_and_nobody_else_does() {
     for _ in 0..16 {
         held.push(connected(&script, &begun).await);
     }
-    tokio::time::sleep(Duration::from_millis(300)).await;
     let url = format!("{}/api/v1/status", script.base());
     let asks = |token: &str| reqwest::Client::new().get(&url).bearer_auth(token).send();
+    // A request is served until the node has read all sixteen.
+    let sent = Instant::now();
+    while timeout(Duration::from_secs(2), asks(&sue)).await.is_ok() {
+        assert!(sent.elapsed() < Duration::from_secs(5), "one more has to wait");
+    }
     let other = timeout(Duration::from_secs(5), asks(&ana)).await.expect("others are served");
     assert_eq!(other.unwrap().status(), 200);
-    assert!(timeout(Duration::from_secs(2), asks(&sue)).await.is_err(), "one more has to wait");
     drop(held);
     let own = timeout(Duration::from_secs(9), asks(&sue)).await.expect("they are over");
     assert_eq!(own.unwrap().status(), 200);

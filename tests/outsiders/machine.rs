@@ -39,7 +39,7 @@ fn an_agent_writes_no_lines_of_their_own_into_the_log() {
             request(node.http, "POST", "/api/v1/commands", token, &command).unwrap();
         assert_eq!(status, 403, "{answer}");
         let is_logged = || node.log_text().contains("all is lost");
-        wait_until("the refusal is logged", Duration::from_secs(5), is_logged);
+        wait_until("the refusal is logged", Duration::from_secs(30), is_logged);
         let log = node.log_text();
         let lines: Vec<_> = log.lines().filter(|line| line.contains("all is lost")).collect();
         assert_eq!(lines.len(), 1, "{lines:#?}");

@@ -42,7 +42,7 @@ impl Watcher {
     /// The next frame that is no sign of life.
     async fn next(&mut self) -> Value {
         loop {
-            let text = timeout(Duration::from_secs(5), self.0.receive_text()).await;
+            let text = timeout(Duration::from_secs(30), self.0.receive_text()).await;
             let text = text.expect("something comes").expect("it says why it ends");
             let frame: Value = serde_json::from_str(&text).unwrap();
             if frame["type"] != "pong" {

@@ -85,7 +85,7 @@ async fn what_is_not_fetched_is_said_in_the_message() {
         ("/circle", 15, "it is redirected more than 3 times"),
         ("/empty", 15, "it is empty"),
         ("/silent", 1, "the download took too long"),
-        ("/gone", 1, "the server answered 404 Not Found"),
+        ("/gone", 4, "the server answered 404 Not Found"),
         ("/secret", 15, "the server answered 401 Unauthorized"),
         ("/2010-04-01/Accounts/AC123/Messages.json?To=1", 15, "that address sends messages"),
     ] {
