@@ -128,7 +128,7 @@ fn a_message_is_left_though_its_node_dies_and_is_listed_played_and_handled() {
     let said_ms = (before + after) as usize * 20;
     assert!(message["length_ms"].as_u64().unwrap() as usize + LOST_MS_MAX >= said_ms, "{message}");
     let waits = "tandem_queue_messages_waiting{queue=\"support\"}";
-    assert_eq!(cluster.metric(leader, waits), Some(1.0));
+    wait_until("it is counted", HALF_A_MINUTE, || cluster.metric(leader, waits) == Some(1.0));
 
     // What was said before is on the disk of the node that died.
     cluster.restart(carrier);

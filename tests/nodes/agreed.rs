@@ -103,7 +103,8 @@ fn target(ip: &str) -> Inside {
 fn a_menu_takes_each_key_once_however_a_phone_tells_it() {
     let flow = "start = \"pick_up\"\n[steps.pick_up]\ndo = \"answer\"\nnext = \"code\"\n\
                 [steps.code]\ndo = \"collect\"\nprompts = { file = \"silence_100ms.wav\" }\n\
-                digits_max = 9\nfirst_digit_ms = 30000\nvariable = \"code\"\nnext = \"last\"\n\
+                digits_max = 9\nfirst_digit_ms = 30000\nbetween_digits_ms = 30000\n\
+                variable = \"code\"\nnext = \"last\"\n\
                 on_failure = \"last\"\n[steps.last]\ndo = \"enqueue\"\nqueue = \"all\"\n";
     let entries = "[[number]]\nnumber = \"code\"\nflow = \"code\"\n[[queue]]\nid = \"all\"\n";
     let node = Inside::start("127.0.85.3", entries, &[("code", flow)]);

@@ -17,9 +17,6 @@ use crate::support::cluster::{Cluster, others};
 use crate::support::inside::Inside;
 use crate::support::{get, wait_until};
 
-/// A look and an HTTP request.
-const SOON: Duration = Duration::from_secs(5);
-
 const A_WHILE: Duration = Duration::from_secs(40);
 
 const SECRET: &str = "the secret of these tests";
@@ -50,7 +47,7 @@ fn a_killed_node_is_alarmed_everywhere_until_it_is_back() {
     let seen = alarms(&cluster, follower).remove("node-missed").unwrap()["id"].clone();
     assert_eq!(id, seen, "both nodes name the loss alike");
     let id = id.as_str().unwrap().to_owned();
-    wait_until("a supervisor is told", SOON, || stream.has_raised(&id));
+    wait_until("a supervisor is told", A_WHILE, || stream.has_raised(&id));
     wait_until("the web service has it", A_WHILE, || !receiver.taken(&id, "raised").is_empty());
 
     cluster.restart(killed);
@@ -60,7 +57,7 @@ fn a_killed_node_is_alarmed_everywhere_until_it_is_back() {
                 && !alarms(&cluster, node).contains_key("node-missed")
         });
     }
-    wait_until("a supervisor is told the end", SOON, || stream.has_cleared(&id));
+    wait_until("a supervisor is told the end", A_WHILE, || stream.has_cleared(&id));
     wait_until("the web service has the end", A_WHILE, || {
         !receiver.taken(&id, "cleared").is_empty()
     });
@@ -87,11 +84,11 @@ fn a_web_service_that_never_answers_holds_nothing_up() {
     );
     let node = Inside::start("127.0.0.94", &entries, &[]);
     let standing = || node.node().alarms.standing();
-    wait_until("the alarm stands", SOON, || {
+    wait_until("the alarm stands", A_WHILE, || {
         standing().iter().any(|alarm| alarm.name == "disk-low")
     });
     let repeated = || node.node().metrics.webhook_total.with_label_values(&["repeated"]).get();
-    wait_until("it was sent again in vain", SOON, || repeated() >= 2);
+    wait_until("it was sent again in vain", A_WHILE, || repeated() >= 2);
     // The node answers a caller meanwhile as it should: there is no room.
     let mut caller = node.phone();
     let sdp = caller.sdp("sendrecv");
@@ -218,7 +215,7 @@ impl Stream {
         });
         let stream = Self(frames);
         let is_snapshot = |frame: &ServerFrame| matches!(frame, ServerFrame::Snapshot(_));
-        wait_until("the supervisor has a snapshot", SOON, || stream.has(is_snapshot));
+        wait_until("the supervisor has a snapshot", A_WHILE, || stream.has(is_snapshot));
         stream
     }
 

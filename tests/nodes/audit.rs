@@ -69,6 +69,11 @@ fn it_is_audited_amid_calls(data: &Path) {
     let load = ["-r", "20", "-m", "60", "-d", "1500"];
     let arguments = [&[SIP, "-s", "service"][..], &caller, &load].concat();
     let calling = Sipp::start("uac_b2bua.xml", &arguments);
+    // The calls last only a few seconds, which an audit before the first of them could use up.
+    wait_until("the calls have begun", MINUTE, || {
+        let (_, metrics) = get(HTTP.parse().unwrap(), "/metrics", None).unwrap();
+        metrics.contains("\ntandem_calls_owned ") && !metrics.contains("\ntandem_calls_owned 0\n")
+    });
     let mut audits = 0;
     wait_until("an audit amid calls", MINUTE, || {
         let output = audit(&["--server", &server(), "--json"]);

@@ -24,7 +24,7 @@ use tandem_records::audit::offline::audit;
 
 use crate::support::cluster::Cluster;
 use crate::support::line::Line;
-use crate::support::person::Person;
+use crate::support::person::{Person, keys_ahead};
 use crate::support::{Node, Sipp, download, fresh_directory, get, program, request, wait_until};
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
@@ -164,6 +164,31 @@ fn is_used(cluster: &Cluster, leader: usize) {
     drop((desk, phone));
 }
 
+/// Takes the first backup of node 1. Returns the rows from before it, and a moment after it at which the call still went on.
+fn backs_up_during_a_call(
+    cluster: &Cluster,
+    leader: usize,
+    to: &Path,
+) -> (Tables, jiff::Timestamp) {
+    let data = &cluster.nodes[0].data;
+    let mut caller = keys_ahead(cluster.sip(leader), ("caller", "echo"), "");
+    cluster.wait_for_calls(1, 1);
+    let mut before = tables(data);
+    // A part's row changes when it gets its checksum, which may happen at any moment.
+    before.get_mut("recording_part").unwrap().retain(|row| !row.ends_with("Null]"));
+    // The third call changes the sums, and contacts leave the queue of inspection. The last restore compares both.
+    before.retain(|table, _| !["contact_sum", "quality_pending"].contains(&table.as_str()));
+    back_up(data, to, &["--create"]);
+    let end: jiff::Timestamp = list(to).split_whitespace().next_back().unwrap().parse().unwrap();
+    let second = end.as_second() + 1;
+    wait_until("that second is over", HALF_A_MINUTE, || {
+        jiff::Timestamp::now().as_second() > second
+    });
+    caller.says_bye();
+    caller.repeats_until(&[200], HALF_A_MINUTE);
+    (before, jiff::Timestamp::from_second(second).unwrap())
+}
+
 #[test]
 fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewhere() {
     let mut cluster = Cluster::start("127.11.1.", 15);
@@ -174,16 +199,8 @@ fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewher
     // Each node into one folder, the first with a call under way.
     let to = fresh_directory("backups");
     let data: Vec<PathBuf> = cluster.nodes.iter().map(|node| node.data.clone()).collect();
-    let talking = cluster.talks_at(leader);
-    let mut before = tables(&data[0]);
-    // A part's row changes when it gets its checksum, which may happen at any moment.
-    before.get_mut("recording_part").unwrap().retain(|row| !row.ends_with("Null]"));
-    // The third call changes the sums, and contacts leave the queue of inspection. The last restore compares both.
-    before.retain(|table, _| !["contact_sum", "quality_pending"].contains(&table.as_str()));
-    back_up(&data[0], &to, &["--create"]);
-    talking.finishes(HALF_A_MINUTE);
+    let (before, at) = backs_up_during_a_call(&cluster, leader, &to);
     cluster.records_are(1, 3);
-    let first = list(&to);
     for node in [2, 3] {
         let config = format!("[node]\nid = {node}\n");
         let file = fresh_directory("config").join("node.toml");
@@ -209,11 +226,9 @@ fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewher
     assert_eq!(format!("{:016x}", center.state_hash()), report.state_hash);
 
     // To the first backup, when a call was under way.
-    let at = first.split_whitespace().next_back().unwrap();
-    let at = jiff::Timestamp::from_second(at.parse::<jiff::Timestamp>().unwrap().as_second() + 1);
     let past = fresh_directory("past").join("data");
     let words = ["restore", to.to_str().unwrap(), "--data", past.to_str().unwrap()];
-    let said = does(&[&words[..], &["--at", &at.unwrap().to_string()]].concat());
+    let said = does(&[&words[..], &["--at", &at.to_string()]].concat());
     assert!(said.contains("1 calls were under way"), "{said}");
     let after = tables(&past);
     for (table, rows) in &before {
@@ -417,6 +432,9 @@ fn what_goes_wrong_leaves_the_backups_of_before_and_is_noticed() {
     let long = data.join("recordings/00000000000000ff.0.wav");
     let pieces: Vec<Vec<u8>> = (0..64).map(|piece| vec![piece; 1 << 20]).collect();
     fs::write(&long, pieces.concat()).unwrap();
+    // A hole takes no room, and keeps the run busy until it is killed.
+    let resize = |bytes| fs::File::options().write(true).open(&long).unwrap().set_len(bytes);
+    resize(8 << 30).unwrap();
     let pieces = || fs::read_dir(to.join("pieces")).unwrap().count();
     let before = pieces();
     let arguments = ["backup", "--data", data.to_str().unwrap(), "--to", to.to_str().unwrap()];
@@ -424,6 +442,7 @@ fn what_goes_wrong_leaves_the_backups_of_before_and_is_noticed() {
     wait_until("it writes", HALF_A_MINUTE, || pieces() > before + 5);
     killed.kill().unwrap();
     killed.wait().unwrap();
+    resize(64 << 20).unwrap();
     assert_eq!(list(&to).lines().count(), 1);
     assert!(does(&["backup", "check", to.to_str().unwrap()]).contains("All 1 backups are whole"));
     back_up(&data, &to, &[]);

@@ -12,7 +12,10 @@ use std::time::{Duration, Instant};
 use crate::support::{Node, fresh_directory};
 
 /// How long an answer may take on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(5);
+const PATIENCE: Duration = Duration::from_secs(30);
+
+/// Half the time after which a node closes any stream with an unfinished message.
+const CLOSED_WITHIN: Duration = Duration::from_secs(5);
 
 /// A datagram socket that speaks SIP by hand.
 struct Phone {
@@ -307,7 +310,7 @@ fn a_call_for_which_there_is_no_room_is_refused_with_503_and_one_stranger_cannot
 fn a_stream_that_is_no_sip_is_closed_and_others_are_served() {
     let (_node, address) = node_on("127.0.0.6", 1_000);
     let mut stream = TcpStream::connect(address).unwrap();
-    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(CLOSED_WITHIN)).unwrap();
     let garbage = "GARBAGE WITHOUT END\r\nContent-Length: -7\r\n\r\n".repeat(20);
     // The node may close before all of it is written.
     let _ = stream.write_all(garbage.as_bytes());

@@ -126,7 +126,9 @@ async fn a_chat_at_night_a_mail_in_the_morning_and_a_call_at_noon_are_one_histor
     let ana = Person::at(cluster.http(leader), "ana");
     answers(&ana, chat + 1, "A new one is on its way");
     let has = |words: &str| mailbox.sink.mails().into_iter().rfind(|mail| mail.contains(words));
-    wait_until("the answer arrives", 2 * A_MINUTE, || has("A new one is on its way").is_some());
+    wait_until("the acknowledgement and the answer arrive", 2 * A_MINUTE, || {
+        has("We have it.").is_some() && has("A new one is on its way").is_some()
+    });
     assert!(
         has("We have it.").unwrap().contains("auto-replied")
             && has("its way").unwrap().contains("In-Reply-To: <picture@example.com>")

@@ -5,8 +5,10 @@ use std::process::Command;
 use serde_json::json;
 use tandem_settings::clock::unix_ms;
 
+use crate::drain::hangs_up;
 use crate::support::cluster::Cluster;
-use crate::support::person::{A_MINUTE, Person};
+use crate::support::line::Line;
+use crate::support::person::{A_MINUTE, Person, keys_ahead};
 use crate::support::{Node, program, wait_until, with_clock};
 
 const YEAR_SECONDS: i64 = 365 * 86_400;
@@ -23,6 +25,10 @@ pub(crate) fn ctl(cluster: &Cluster, node: usize, words: &[&str]) -> String {
     command.args(["ctl", "--server", &server]).args(words).env("TANDEM_PASSWORD", "admin");
     let output = command.output().unwrap();
     String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+}
+
+fn calls_echo(cluster: &Cluster, node: usize) -> Line {
+    keys_ahead(cluster.sip(node), ("caller", "echo"), "")
 }
 
 fn power_cut(cluster: &mut Cluster, clocks: &[i64]) {
@@ -55,7 +61,7 @@ fn a_cluster_that_is_a_year_ahead_is_set_back_under_a_call_and_stays_so() {
     let mut cluster = Cluster::start("127.0.29.2", 15);
     power_cut(&mut cluster, &[YEAR_SECONDS; 3]);
     Person::at(cluster.http(1), "admin").sees("clock", "/jumped_from", json!(null));
-    cluster.talks_at(1).finishes(A_MINUTE);
+    hangs_up(&mut calls_echo(&cluster, 1));
     cluster.records_are(1, 1);
     power_cut(&mut cluster, &[0; 3]);
     assert!(minutes_ahead(&cluster, 1) > 525_000);
@@ -63,11 +69,11 @@ fn a_cluster_that_is_a_year_ahead_is_set_back_under_a_call_and_stays_so() {
         ctl(&cluster, 1, &["alarms"]).contains("clock-off")
     });
     let follower = crate::support::cluster::others(cluster.leader())[0];
-    let caller = cluster.dials_echo_at(follower);
+    let mut caller = calls_echo(&cluster, follower);
     cluster.wait_for_calls(follower, 1);
     let said = ctl(&cluster, follower, &["clock", "set"]);
     assert!(said.contains("1 call records, 0 work orders"), "{said}");
-    caller.finishes(A_MINUTE);
+    hangs_up(&mut caller);
     cluster.records_are(follower, 2);
     let newest = |node| Person::at(cluster.http(node), "admin").gets("cdrs")["items"].clone();
     let arrived = newest(follower)[1]["arrived"].as_u64().unwrap();

@@ -1,8 +1,6 @@
 //! What an agent does with a call besides talking: mute, keys, a pause of the recording, deflection,
 //! parking; and transfers by the phone's own REFER. The phones are spoken for by hand.
 
-use std::time::Duration;
-
 use tandem_center::{AgentCommand, AgentId, CallId, Command, CommandId, Reply};
 use tandem_media::codec::g711::{ulaw_decode, ulaw_encode};
 use tandem_media::dtmf::{self, Digit, DtmfDetector};
@@ -10,10 +8,9 @@ use tandem_media::frame::Rate;
 
 use crate::support;
 use crate::support::inside::Inside;
+use crate::support::line::PATIENCE;
 use crate::support::side::{Side, both_hear, is_kept_from, is_over, picks_up};
 use crate::support::wait_until;
-
-const PATIENCE: Duration = Duration::from_secs(10);
 
 /// G.711 µ-law: what each says.
 const CALLER: u8 = 0x11;
@@ -105,9 +102,17 @@ impl Talk {
 #[test]
 fn who_is_muted_hears_the_caller_and_is_not_heard() {
     let mut talk = Talk::begins("127.0.0.71");
+    talk.recordings_are(1);
     talk.gives("ana", |agent, call, command| {
         AgentCommand::Mute { call, muted: true }.by(agent, command)
     });
+    // A command is answered before the audio follows. The recorder shows when it has followed a later one.
+    for paused in [true, false] {
+        talk.gives("ana", |agent, call, id| {
+            AgentCommand::PauseRecording { call, paused }.by(agent, id)
+        });
+        talk.recordings_are(u64::from(!paused));
+    }
     is_kept_from(&mut talk.ana, &mut talk.caller);
     let Side { line, audio, voice } = &mut talk.caller;
     line.speaks_until(*audio, *voice, || talk.ana.line.has_heard(CALLER));
@@ -185,21 +190,21 @@ fn keys_pressed_during_a_pause_do_not_reach_the_agent() {
         talk.recordings_are(u64::from(!paused));
         let (Side { line, audio, .. }, mut detector) = (&mut talk.caller, DtmfDetector::new());
         // The caller's voice follows each key, so the key has passed once that is heard.
-        let mut hears = |voice| {
+        let mut heard = String::new();
+        let mut hears = |voice, keys: usize| {
             talk.ana.line.hears().is_some_and(|frame| {
                 detector.handle_pcm(&Vec::from_iter(frame.iter().copied().map(ulaw_decode)));
-                frame.iter().all(|sample| *sample == voice)
+                heard.extend(std::iter::from_fn(|| detector.poll_digit()).map(Digit::as_char));
+                heard.len() >= keys && frame.iter().all(|sample| *sample == voice)
             })
         };
-        line.speaks_until(*audio, 0x43, || hears(0x43));
+        line.speaks_until(*audio, 0x43, || hears(0x43, 0));
         tone.map(ulaw_encode).chunks(160).for_each(|frame| line.sends_frame(*audio, frame));
-        line.speaks_until(*audio, 0x44, || hears(0x44));
+        line.speaks_until(*audio, 0x44, || hears(0x44, 0));
         line.presses('7');
         for voice in [0x45, 0x46, 0x47] {
-            line.speaks_until(*audio, voice, || hears(voice));
+            line.speaks_until(*audio, voice, || hears(voice, expected.len()));
         }
-        let heard: String =
-            std::iter::from_fn(|| detector.poll_digit()).map(Digit::as_char).collect();
         assert_eq!(heard, expected);
     }
 }
@@ -244,12 +249,12 @@ fn an_agents_phone_sends_the_caller_on_by_refer() {
     talk.ana.line.is_hung_up();
     let mut bob = talk.bob_picks_up();
     both_hear(&mut talk.caller, &mut bob);
+    let mut carrier = talk.node.phone_at(5079);
     // Bob does not want to hear of it; nobody answers there, and he gets the caller back.
     bob.line.refers("sip:9123@127.0.0.76", "Refer-Sub: false\r\n");
     let accepted = bob.line.is_answered();
     assert_eq!((accepted.status(), accepted.header("Refer-Sub")), (202, "false"));
     bob.line.is_hung_up();
-    let mut carrier = talk.node.phone_at(5079);
     carrier.is_invited();
     carrier.answers(486, "", "");
     carrier.is_acked();

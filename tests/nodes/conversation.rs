@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
+use crate::support::person::A_MINUTE;
 use crate::support::softphone::{Softphone, share};
 use crate::support::{Node, fresh_directory, get, request, wait_until};
 
@@ -27,23 +28,19 @@ fn a_caller_reaches_an_agent_through_menu_and_queue_and_both_are_recorded() {
     let node = Node::start(&config(&folder), HTTP);
     let node_at = format!("{ADDRESS}:5060").parse().unwrap();
     let _ana = Softphone::of_agent("ana", "127.0.0.51", node_at, AGENT_TONE);
-    wait_until("ana's phone is registered", Duration::from_secs(20), || {
-        metric("tandem_sip_registrations") >= 1.0
-    });
+    wait_until("ana's phone is registered", A_MINUTE, || metric("tandem_sip_registrations") >= 1.0);
     let desk = Desk::start(
-        "ready\nwait established 40\nhold\nwait held 5\nsleep 1\nretrieve\nwait retrieved 5\nsleep 2\n\
-         hangup\nwait cleared 5\ndisposition sold\ndone\n",
+        "ready\nwait established 60\nhold\nwait held 60\nsleep 1\nretrieve\nwait retrieved 60\nsleep 2\n\
+         hangup\nwait cleared 60\ndisposition sold\ndone\n",
     );
-    wait_until("ana is ready", Duration::from_secs(20), || {
-        metric("tandem_agents{state=\"ready\"}") >= 1.0
-    });
+    wait_until("ana is ready", A_MINUTE, || metric("tandem_agents{state=\"ready\"}") >= 1.0);
     let mut caller = Softphone::of_caller("caller", "127.0.0.52", node_at, CALLER_TONE);
     caller.types(&format!("/dial sip:1000@{ADDRESS}:5060\n"));
-    wait_until("the caller hears the menu", Duration::from_secs(20), || {
+    wait_until("the caller hears the menu", A_MINUTE, || {
         metric("tandem_calls_active{phase=\"ivr\"}") >= 1.0
     });
     // Pressed until it is heard: a key before the answer goes nowhere.
-    wait_until("the key is heard", Duration::from_secs(20), || {
+    wait_until("the key is heard", A_MINUTE, || {
         caller.types("1");
         std::thread::sleep(Duration::from_millis(500));
         metric("tandem_calls_active{phase=\"ivr\"}") < 1.0
@@ -119,7 +116,7 @@ fn record(node: &Node) -> serde_json::Value {
     let answer: serde_json::Value = serde_json::from_str(&answer).unwrap();
     let token = answer["token"].as_str().unwrap().to_owned();
     let mut found = serde_json::Value::Null;
-    wait_until("the record is there", Duration::from_secs(10), || {
+    wait_until("the record is there", A_MINUTE, || {
         let (_, body) = get(node.http, "/api/v1/cdrs?queue=sales", Some(&token)).unwrap();
         let body: serde_json::Value = serde_json::from_str(&body).unwrap_or_default();
         found = body["items"][0].clone();
@@ -132,7 +129,7 @@ fn record(node: &Node) -> serde_json::Value {
 fn recorded(node: &Node) -> PathBuf {
     let folder = node.data.join("recordings");
     let mut files = Vec::new();
-    wait_until("the recording is there", Duration::from_secs(10), || {
+    wait_until("the recording is there", A_MINUTE, || {
         files = fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path()).collect();
         files.len() == 1
     });

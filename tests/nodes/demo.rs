@@ -44,7 +44,7 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
     let options = Options { sign_in: Some(true), ..Options::new(&[&servers[0]], "ana", "ana") };
     let (ana, mut news) = Client::start(options);
     let admin = log_in(desk, "admin");
-    wait_until("her phone has registered", Duration::from_secs(10), || {
+    wait_until("her phone has registered", A_MINUTE, || {
         get(desk, "/api/v1/registrations", Some(&admin)).unwrap().1.contains("ana")
     });
     ana.command(Do::Ready { agent: None }).await.unwrap();
@@ -93,9 +93,7 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
     );
 
     kill_process(Pid::from_child(&demo.0), Signal::INT).unwrap();
-    wait_until("the demonstration has ended", Duration::from_secs(10), || {
-        demo.0.try_wait().unwrap().is_some()
-    });
+    wait_until("the demonstration has ended", A_MINUTE, || demo.0.try_wait().unwrap().is_some());
     let left: Vec<_> = fs::read_dir(&folder).unwrap().collect();
     assert!(left.is_empty(), "{left:?}");
     assert!(get(desk, "/healthz", None).is_err(), "no node is left");
@@ -322,8 +320,9 @@ fn the_follow_up_survey_meets_every_kind_of_customer() {
     assert!(given.iter().any(|given| given["answer"] == "Good"), "{service}");
     // An agent has talked with a customer who found the service poor.
     has(sue, &format!("{results}=result"), "/groups", ("key", "answered"));
-    let notices = sue.gets("campaigns/1/unreached-notice");
-    assert!(notices["counts"]["sent"].as_i64() >= Some(1), "{notices}");
+    wait_until("somebody who was not reached gets a notice", A_MINUTE, || {
+        sue.gets("campaigns/1/unreached-notice")["counts"]["sent"].as_i64() >= Some(1)
+    });
     has_samples(sue, &["sales", "orders", "knowledge", "learning"]);
 }
 

@@ -260,8 +260,9 @@ fn a_transfer_shows_the_customer_whether_the_colleague_has_answered_or_still_rin
     let bob = agent("bob", (ip, 5071), "extension = '202'");
     let node = Inside::start(ip, &[QUEUES, &ana, &bob].concat(), &[]);
 
+    let bob = node.phone_at(5071);
     let (mut caller, mut ana, second) = ana_dials_bob(&node, node.phone_at(5070));
-    let mut bob = node.phone_at(5071).takes_a_call();
+    let mut bob = bob.takes_a_call();
     let mut second = second.gets_through();
     transfers(&node, &mut ana.line, &second.line);
     second.line.is_hung_up();

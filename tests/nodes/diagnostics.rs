@@ -72,7 +72,7 @@ fn a_call_that_moved_has_one_trace_its_quality_and_its_verstat_until_the_caller_
         std::thread::sleep(std::time::Duration::from_millis(20));
     }
     ctl(&cluster, &["drain", "1"]);
-    caller.hangs_up();
+    crate::drain::hangs_up(&mut caller);
     ana.is_hung_up();
     quality_is_stored(&cluster, &admin, &call);
 

@@ -39,8 +39,7 @@ fn a_call_goes_on_elsewhere_when_its_node_is_drained_and_comes_back_with_it() {
     assert!(again.contains("conflict") && again.contains("draining already"), "{again}");
 
     // The address is there, at another node, and takes calls; so it does when the process ends.
-    let mut another = Line::new("127.0.0.1", cluster.sip(2));
-    calls_echo(&mut another);
+    let mut another = calls_moving_address(cluster.sip(2));
     cluster.nodes[1].end();
     let mut last = Line::new("127.0.0.1", cluster.sip(2));
     calls_echo(&mut last);
@@ -53,7 +52,7 @@ fn a_call_goes_on_elsewhere_when_its_node_is_drained_and_comes_back_with_it() {
     // A BYE of ours is answered by 200 only if the dialog lives.
     for line in [&mut line, &mut another, &mut last] {
         assert_eq!(line.unasked(), Vec::<String>::new());
-        line.hangs_up();
+        hangs_up(line);
     }
     for node in 1..=3 {
         cluster.records_are(node, 3);
@@ -99,7 +98,7 @@ fn a_node_that_leads_is_drained_resumed_and_ended_without_losing_its_call() {
     println!("the longest gap while the node ends: {} ms", gap.as_millis());
     assert!(gap < GAP_MAX, "{gap:?}");
     assert_eq!(line.unasked(), Vec::<String>::new());
-    line.hangs_up();
+    hangs_up(&mut line);
     cluster.records_are(other, 1);
 }
 
@@ -135,14 +134,7 @@ fn hangs_up_before_a_drain(during_the_call: fn(&mut Line)) {
         nodes["items"][1]["homes"] == 0
     });
     // It is served there, and what was on its way is here.
-    let mut next = Line::new("127.0.0.1", cluster.sip(2));
-    let offer = next.sdp("sendrecv");
-    next.calls("alice", "echo", &offer);
-    // The address opens a moment after the state says so.
-    let answer = next.repeats_until(&[200], HALF_A_MINUTE);
-    next.goes_on(&answer);
-    next.acks("");
-    next.hears_itself(answer.audio(), VOICE);
+    let mut next = calls_moving_address(cluster.sip(2));
     assert_eq!(line.left(), Vec::<String>::new());
     next.hangs_up();
     cluster.records_are(1, 2);
@@ -173,10 +165,9 @@ fn who_hangs_up_in_the_moment_of_a_drain_is_answered_by_whoever_has_the_address_
     cluster.nodes[1].end();
     cluster.restart(2);
     wait_until("node 2 has its address again", HALF_A_MINUTE, || {
-        let mut next = Line::new("127.0.0.1", cluster.sip(2));
-        calls_echo(&mut next);
+        let mut next = calls_moving_address(cluster.sip(2));
         let is_there = cluster.metric(2, "tandem_calls_owned") >= Some(1.0);
-        next.hangs_up();
+        hangs_up(&mut next);
         is_there
     });
     let answer = |line: &mut Line| line.repeats_until(&[200, 481], HALF_A_MINUTE).status();
@@ -240,7 +231,7 @@ fn nodes_that_are_all_restarted_at_the_same_moment_go_one_after_the_other() {
     assert!(gap < GAP_MAX, "{gap:?}");
     cluster.nodes.iter_mut().for_each(Node::wait_ready);
     assert_eq!(line.unasked(), Vec::<String>::new());
-    line.hangs_up();
+    hangs_up(&mut line);
     cluster.records_are(1, 1);
 }
 
@@ -322,6 +313,24 @@ fn calls_echo(line: &mut Line) -> SocketAddr {
     line.acks("");
     line.hears_itself(audio, VOICE);
     audio
+}
+
+/// The same with retransmissions, because an address opens a moment after the state says that it has moved.
+fn calls_moving_address(address: SocketAddr) -> Line {
+    let mut line = Line::new("127.0.0.1", address);
+    let offer = line.sdp("sendrecv");
+    line.calls("alice", "echo", &offer);
+    let answer = line.repeats_until(&[200], HALF_A_MINUTE);
+    line.goes_on(&answer);
+    line.acks("");
+    line.hears_itself(answer.audio(), VOICE);
+    line
+}
+
+/// Repeats the BYE as a phone does, because nobody receives it while the address moves.
+pub(crate) fn hangs_up(line: &mut Line) {
+    line.says_bye();
+    assert_eq!(line.repeats_until(&[200, 481], HALF_A_MINUTE).status(), 200);
 }
 
 fn ticks(mut frames: u32) -> impl FnMut() -> bool {

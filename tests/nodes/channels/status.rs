@@ -114,9 +114,12 @@ async fn a_broken_channel_is_failing_at_every_node_until_it_works_again() {
     let error = shows(&cluster, &[1, 2, 3], ("mail", "failing"));
     assert_eq!(error["part"], "connection");
     assert!(error["reason"].as_str().unwrap().starts_with("IMAP at 127.0.0.1:"), "{error}");
-    let alarm =
-        |node| Person::at(cluster.http(node), "sue").gets("alarms")["items"][0]["id"].clone();
-    assert!(alarm(1) == alarm(2) && alarm(1).as_str().unwrap().starts_with("channel-failing"));
+    let alarm = |node| {
+        let alarms = Person::at(cluster.http(node), "sue").gets("alarms");
+        let mut ids = alarms["items"].as_array().unwrap().iter().filter_map(|of| of["id"].as_str());
+        ids.find(|id| id.starts_with("channel-failing")).unwrap().to_owned()
+    };
+    assert_eq!(alarm(1), alarm(2));
     assert_eq!(admin.posts("channels/mail/test", &json!({}))["result"], "failed");
     has_rights(&cluster, &admin);
     tests_before_saving(&admin);
