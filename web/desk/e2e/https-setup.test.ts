@@ -57,14 +57,15 @@ test("HTTPS is set up in one session, and turning it off leads back to HTTP", as
 
   await click("Change certificate");
   await page.getByText("Upload a certificate").click();
-  for (const [file, result] of [
-    ["key.pem", "no certificate was found"],
-    ["certificate.pem", "uploaded.lan"],
-  ] as const) {
+  async function upload(file: string): Promise<void> {
     await page.locator("main input[type=file]").setInputFiles(join(folder, file));
     await click("Use this certificate");
-    await page.getByText(result).waitFor();
   }
+  await upload("key.pem");
+  await page.getByText("no certificate was found").waitFor();
+  // The page may show the new certificate before it reloads.
+  await Promise.all([page.waitForEvent("load"), upload("certificate.pem")]);
+  await page.getByText("uploaded.lan").waitFor();
 
   await click("Turn off HTTPS");
   await click("Turn off HTTPS", "[role=dialog]");

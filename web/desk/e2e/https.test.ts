@@ -90,7 +90,7 @@ test.afterAll(async () => {
 
 async function opens(prepare?: () => void): Promise<Page> {
   // People's machines trust the authority; this browser is told to let it pass.
-  const page = await (await chromium.newContext({ ignoreHTTPSErrors: true })).newPage();
+  const page = await (await chromium.newContext({ ignoreHTTPSErrors: true, reducedMotion: "reduce" })).newPage();
   await page.addInitScript(() => localStorage.setItem("tandem.language", "en"));
   if (prepare) await page.addInitScript(prepare);
   await page.goto(`https://${IP}:8443/`);

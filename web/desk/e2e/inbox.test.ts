@@ -184,6 +184,8 @@ test("the inbox keeps its view in the address, links to the customer, and an adm
   const id = "00000000000000a1";
   await asks("admin", `customers/${id}`, { name: "Noor", contacts: [{ channel: "phone", address: "+4930555012" }] }, "PUT");
   await asks("admin", `conversations/${number}`, { verb: "identify", who: { customer: id, name: "Noor" } });
+  // The page asks only once, and the index follows the records.
+  await expect.poll(() => asks("admin", "conversations?list=open&q=20261226-000815", undefined, "GET")).toMatchObject({ items: [{ number }] });
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto(`http://${SERVER}/#/inbox?channel=help`);
   const search = page.getByTestId("conversations").getByRole("searchbox");

@@ -159,6 +159,7 @@ test("a supplier answers a forward in the conversation, and the customer gets no
   await ana.getByRole("dialog").getByLabel("To", { exact: true }).fill(`The maker <${MAKER}>`);
   await ana.getByRole("dialog").getByLabel("Message").fill("Is this known?");
   await press(ana.getByRole("dialog"), "Send");
+  await ana.getByRole("dialog").waitFor({ state: "detached" });
   const forward = await mail.next(MAKER);
   expect([forward.recipients, forward.header("Subject")]).toEqual([[MAKER], "Fwd: Oven"]);
   expect(forward.raw).toContain("> It trips the fuse.");
@@ -236,7 +237,8 @@ test("several mails go to a colleague who is signed out, who answers with a cann
   await sue.getByLabel("All on this page").check();
   await sue.getByTestId("bulk").getByLabel("Action").click();
   await sue.getByTitle("Transfer", { exact: true }).click();
-  await enter(sue.getByTestId("bulk").getByLabel("Colleague"), "Bo");
+  await sue.getByTestId("bulk").getByLabel("Colleague").fill("Bo");
+  await sue.locator(".ant-select-dropdown:visible").getByTitle("Bo", { exact: true }).click();
   await press(sue, "Apply to 1");
   await sue.getByText("Done: 1").waitFor();
 

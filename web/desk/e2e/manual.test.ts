@@ -38,10 +38,13 @@ test("Help opens the page's topic, and the search finds English and Chinese word
   await expect(page.locator("h1")).toHaveText("Backups");
   await expect(desk).toHaveURL(/#\/admin\/backups$/);
 
+  // The text shows before the script that searches has run.
+  await page.waitForLoadState();
   await page.getByRole("searchbox", { name: "Search" }).fill("nginx");
   await expect(page.locator('.results a[href*="/operate/reverse-proxy.html"]').first()).toBeVisible();
   await page.getByRole("link", { name: "中文", exact: true }).click();
   await expect(page.locator("html[lang=zh-CN] h1")).toHaveText("备份");
+  await page.waitForLoadState();
   await page.getByRole("searchbox", { name: "搜索" }).fill("紧急呼叫");
   await page.locator('.results a[href$="/emergency-calls.zh.html"]').click();
   await expect(page).toHaveURL(`${MANUAL}/administer/emergency-calls.zh.html`);

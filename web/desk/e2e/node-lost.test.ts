@@ -129,6 +129,7 @@ test("Decline is not lost in a node that has just frozen", async () => {
   await returnsHome();
   await max.getByTestId("state").click();
   await max.getByRole("menuitem", { name: "Break" }).click();
+  await max.locator("[data-testid=state][data-state=not-ready]").waitFor();
   await goesReady(eva);
   customer.calls("patient", ONE);
   await phoneIs(eva, "ringing");

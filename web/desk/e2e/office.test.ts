@@ -229,6 +229,7 @@ test("customers come from a list that somebody typed, and are found", async () =
   expect(await serious(page)).toEqual([]);
   await page.getByRole("button", { name: "Import now (1)" }).click();
   await page.getByRole("link", { name: "Wanda Wolf" }).waitFor();
+  await page.getByRole("dialog").waitFor({ state: "detached" });
   const search = page.getByRole("searchbox", { name: "Search" });
   await search.fill("wolfgang");
   await search.press("Enter");
