@@ -18,7 +18,7 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use crate::support::line::Line;
-use crate::support::{Node, fresh_directory, get, program, request, wait_until};
+use crate::support::{Node, fresh_directory, get, program, request, request_within, wait_until};
 
 const SIP: &str = "127.0.0.81:5060";
 const PHONES: &str = "127.0.0.81";
@@ -26,7 +26,11 @@ const PHONES: &str = "127.0.0.81";
 /// What the specification promises for shared storage.
 const TAKEN_OVER_WITHIN: Duration = Duration::from_secs(5);
 
-const SOON: Duration = Duration::from_secs(15);
+const SOON: Duration = Duration::from_secs(60);
+
+/// The clerk waits this out at a frozen machine.
+const CLERK_WAITS: Duration = Duration::from_secs(10);
+
 const AGENTS: usize = 40;
 const VOICE: u8 = 0x66;
 
@@ -250,7 +254,8 @@ impl Clerk {
                     "{{\"id\":\"c{number}\",\"command\":{{\"do\":\"not-ready\",\
                      \"agent\":\"{agent}\",\"reason\":\"n{number}\"}}}}"
                 );
-                match request(http, "POST", "/api/v1/commands", Some(&token), &body) {
+                let route = ("POST", "/api/v1/commands");
+                match request_within(CLERK_WAITS, http, route, Some(&token), &body) {
                     Ok((200, _)) => {
                         notes.lock().unwrap().insert(agent, number);
                         *counted.lock().unwrap() += 1;

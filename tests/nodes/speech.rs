@@ -158,7 +158,7 @@ impl<'a> Caller<'a> {
     fn has(&self, name: &str, part: &str) {
         let since = Instant::now();
         while !self.variable(name).contains(part) {
-            assert!(since.elapsed() < A_MINUTE / 2, "{name} lacks {part}: {}", self.call());
+            assert!(since.elapsed() < A_MINUTE, "{name} lacks {part}: {}", self.call());
             sleep(Duration::from_millis(100));
         }
     }

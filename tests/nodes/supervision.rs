@@ -11,13 +11,11 @@ use tandem_center::{
 
 use crate::support::cluster::{Cluster, others};
 use crate::support::inside::Inside;
-use crate::support::line::Line;
+use crate::support::line::{Line, PATIENCE};
 use crate::support::side::{
     Side, both_hear, is_heard_by, is_over, only_is_heard_by, picks_up, talks_through_sales,
 };
 use crate::support::{get, request, wait_until};
-
-const PATIENCE: Duration = Duration::from_secs(10);
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 
@@ -100,6 +98,8 @@ fn a_supervisor_is_heard_by_nobody_by_the_agent_or_by_all() {
     only_is_heard_by(&mut sides, CALLER, &[ANA, SUE]);
 
     supervises(&node, "sue", SupervisionMode::Listen).unwrap();
+    // The audio follows the commit a moment later, and nothing that is heard marks that moment.
+    only_is_heard_by(&mut sides, CALLER, &[ANA, SUE]);
     only_is_heard_by(&mut sides, SUE, &[]);
     let [mut caller, mut ana, mut sue] = sides;
     sue.line.hangs_up();

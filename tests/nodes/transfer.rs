@@ -1,18 +1,14 @@
 //! Agents consult, confer and transfer; the phones are spoken for by hand, and each says and
 //! hears a sample of its own.
 
-use std::time::Duration;
-
 use tandem_center::{AgentCommand, AgentId, CallId, Command, CommandId};
 
 use crate::support::inside::Inside;
-use crate::support::line::Line;
+use crate::support::line::{Line, PATIENCE};
 use crate::support::side::{
     Side, all_hear_each_other, both_hear, is_kept_from, is_over, picks_up, talks_through_sales,
 };
 use crate::support::wait_until;
-
-const PATIENCE: Duration = Duration::from_secs(10);
 
 /// G.711 µ-law: what each of the three says.
 const CALLER: u8 = 0x11;

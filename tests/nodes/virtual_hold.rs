@@ -3,7 +3,7 @@
 
 use std::net::SocketAddr;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use serde_json::Value;
 use tandem_center::flow::Action;
@@ -212,7 +212,7 @@ fn a_customer_whose_phone_rings_is_reached_though_the_node_dies() {
     let [one, two] = others(carrier);
     let has_moved =
         || [one, two].iter().any(|node| cluster.metric(*node, "tandem_calls_owned") == Some(1.0));
-    wait_until("another node has the call", Duration::from_secs(10), has_moved);
+    wait_until("another node has the call", PATIENCE, has_moved);
     talks_and_ends(trunk, invite.audio(), Side { line: ana, audio: ana_audio, voice: ANA });
     for node in [one, two] {
         cluster.records_are(node, 2);

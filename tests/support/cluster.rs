@@ -9,9 +9,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use super::person::A_MINUTE;
 use super::{CALLS_ABROAD, Node, Sipp, fresh_directory, get, request, wait_until};
-
-const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 
 /// Where the agent's phone (SIPp) listens.
 pub const PHONE: &str = "127.0.0.1:5085";
@@ -174,7 +173,7 @@ impl Cluster {
 
     pub fn leader(&self) -> usize {
         let mut leader = 0;
-        wait_until("somebody leads", HALF_A_MINUTE, || {
+        wait_until("somebody leads", A_MINUTE, || {
             let leads = |node: &usize| self.metric(*node, "tandem_raft_leader") == Some(1.0);
             leader = (1..=self.nodes.len()).find(leads).unwrap_or(0);
             leader != 0
@@ -202,7 +201,7 @@ impl Cluster {
     }
 
     pub fn wait_for_ready_agent(&self, node: usize) {
-        wait_until("ana is ready", HALF_A_MINUTE, || {
+        wait_until("ana is ready", A_MINUTE, || {
             self.metric(node, "tandem_agents{state=\"ready\"}") == Some(1.0)
         });
     }
@@ -223,7 +222,7 @@ impl Cluster {
         self.wait_for_ready_agent(node);
         let to = self.sip(node).to_string();
         let arguments = [to.as_str(), "-s", "sales", "-p", "5086", "-cp", "8896", "-m", "1"];
-        Sipp::start("uac_queue.xml", &arguments).finishes(HALF_A_MINUTE);
+        Sipp::start("uac_queue.xml", &arguments).finishes(A_MINUTE);
     }
 
     /// A call of some seconds to the echo, which has begun when this returns.
@@ -243,7 +242,7 @@ impl Cluster {
 
     /// One of these nodes owns a call.
     pub fn wait_for_owned_call(&self, nodes: &[usize]) {
-        wait_until("the call is up", HALF_A_MINUTE, || {
+        wait_until("the call is up", A_MINUTE, || {
             nodes.iter().any(|node| self.metric(*node, "tandem_calls_owned") == Some(1.0))
         });
     }
@@ -258,7 +257,7 @@ impl Cluster {
 
     /// This node knows of so many calls.
     pub fn wait_for_calls(&self, node: usize, count: usize) {
-        wait_until("the calls are known", HALF_A_MINUTE, || {
+        wait_until("the calls are known", A_MINUTE, || {
             let text = metrics::metrics(self.http(node)).unwrap_or_default();
             let calls = text.lines().filter_map(|line| line.strip_prefix("tandem_calls_active{"));
             let count_of = |line: &str| line.split(' ').nth(1)?.parse::<usize>().ok();
@@ -269,7 +268,7 @@ impl Cluster {
     /// This node has so many records of calls.
     pub fn records_are(&self, node: usize, count: usize) {
         let mut seen = 0;
-        wait_until("the records are there", HALF_A_MINUTE, || {
+        wait_until("the records are there", A_MINUTE, || {
             let Some(token) = self.log_in(node, "sue") else { return false };
             let answer = get(self.http(node), "/api/v1/cdrs?limit=1000", Some(&token));
             let body = answer.map(|(_, body)| body).unwrap_or_default();

@@ -3,15 +3,12 @@
 
 #![allow(clippy::wildcard_enum_match_arm, reason = "a desk waits for one event among all")]
 
-use std::time::Duration;
-
 use tandem_client::protocol::{CloseReason, Do, EventView, ResultView};
 use tandem_client::{Client, Ended, News, NewsOf, Options};
 use tokio::time::timeout;
 
 use super::cluster::{Cluster, others};
-
-const HALF_A_MINUTE: Duration = Duration::from_secs(30);
+use super::person::A_MINUTE;
 
 /// Somebody at work.
 pub struct Desk {
@@ -41,7 +38,7 @@ impl Desk {
 
     /// Waits for an event, and passes over others.
     pub async fn sees<T>(&mut self, what: &str, find: impl Fn(&EventView) -> Option<T>) -> T {
-        let seen = timeout(HALF_A_MINUTE, async {
+        let seen = timeout(A_MINUTE, async {
             loop {
                 let news = self.news.next().await.expect("the client goes on");
                 let News::Events(events) = news else { continue };
@@ -73,7 +70,7 @@ impl Desk {
     }
 
     pub async fn is_sent_home(&mut self) {
-        let over = timeout(HALF_A_MINUTE, async {
+        let over = timeout(A_MINUTE, async {
             while let Some(news) = self.news.next().await {
                 if let News::Over { why } = news {
                     return why;

@@ -15,6 +15,7 @@ use tandem_node::node::Node;
 use tandem_node::running::Running;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::Config;
+use tandem_settings::config::types::DelayMs;
 
 use super::line::Line;
 use super::person::{A_MINUTE, Person};
@@ -46,13 +47,8 @@ impl Inside {
         drop(log.with_ansi(false).with_writer(file).try_init());
         // Inline tables end at the first heading, and those of the node come first.
         let mut entries: toml::Table = entries.parse().unwrap();
-        let mut set = |section: &str, key: &str, value: toml::Value| {
-            let section = entries.entry(section).or_insert_with(|| toml::Table::new().into());
-            section.as_table_mut().unwrap().insert(key.into(), value);
-        };
-        set("http", "listen", format!("{ip}:8080").into());
-        // `tests/isolate` gives real nodes the same, because debug builds share a core.
-        set("limits", "task_delay_ms_max", 900.into());
+        let http = entries.entry("http").or_insert_with(|| toml::Table::new().into());
+        http.as_table_mut().unwrap().insert("listen".into(), format!("{ip}:8080").into());
         let mut inside = Self::start(ip, &entries.to_string(), flows);
         inside.api = Some(inside.serves_http());
         wait_until("the node is ready", A_MINUTE, || {
@@ -98,13 +94,17 @@ impl Inside {
         let mut config = Config::parse(&text, Path::new("inside.toml")).unwrap();
         // Their people have their names as passwords.
         config.http.strong_passwords = entries.contains("strong_passwords = true");
+        if !entries.contains("task_delay_ms_max") {
+            // This turns the limit off. Otherwise the node would refuse calls on a busy machine.
+            config.limits.task_delay_ms_max = DelayMs::of::<1_000>();
+        }
         // A test that holds up applying also holds up whoever wants to look: some must be left.
         let mut runtime = tokio::runtime::Builder::new_multi_thread();
         let runtime = runtime.worker_threads(8).enable_all().build().unwrap();
         let running = runtime.block_on(start(config)).unwrap();
         let inside = Self { running, flows: place, ip: ip.into(), api: None, runtime };
         // A node's announcement marks all its sessions as lost, so no test may sign in before it.
-        wait_until("the node is configured and announced", Duration::from_secs(10), || {
+        wait_until("the node is configured and announced", A_MINUTE, || {
             inside.node().has_joined() && inside.looks_at(|center| !center.directory().is_unset())
         });
         inside

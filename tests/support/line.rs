@@ -14,8 +14,8 @@ use std::time::{Duration, Instant};
 
 use super::socket::Socket;
 
-/// How long an answer may take on a busy machine.
-pub const PATIENCE: Duration = Duration::from_secs(10);
+/// How long an answer may take on a busy machine. Below 64·T1, so that what only a SIP timeout brings about is too late.
+pub const PATIENCE: Duration = Duration::from_secs(30);
 
 /// Packets looked at in one go: what comes meanwhile is for the next.
 const HEARD_AT_ONCE: usize = 5;

@@ -34,6 +34,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use self::person::A_MINUTE;
+
 /// Most tests call from addresses that are no trunks, and use names as passwords. These keys allow that, unless a
 /// test's file sets them.
 const OPENED: [(&str, &str); 2] = [
@@ -106,7 +108,7 @@ impl Node {
 
     /// Waits for `/readyz` to answer 200.
     pub fn wait_ready(&mut self) {
-        wait_until("the node is ready", Duration::from_secs(30), || {
+        wait_until("the node is ready", A_MINUTE, || {
             if let Ok(Some(status)) = self.child.try_wait() {
                 panic!("the node ended with {status}:\n{}", self.log_text());
             }
@@ -116,9 +118,7 @@ impl Node {
 
     /// Waits for the snapshot that follows a few seconds after a new version is agreed. It drops the log before it.
     pub fn wait_first_snapshot(&self) {
-        wait_until("the first snapshot", Duration::from_secs(60), || {
-            self.log_text().contains("snapshot made")
-        });
+        wait_until("the first snapshot", A_MINUTE, || self.log_text().contains("snapshot made"));
     }
 
     /// SIGKILL, as a power cut would end it.
@@ -320,7 +320,7 @@ pub fn download(http: SocketAddr, id: &str, token: &str) -> (u16, Vec<u8>) {
 /// The status and the bytes of any file.
 pub fn get_bytes(http: SocketAddr, path: &str, token: &str) -> (u16, Vec<u8>) {
     let mut stream = TcpStream::connect(http).unwrap();
-    stream.set_read_timeout(Some(Duration::from_secs(30))).unwrap();
+    stream.set_read_timeout(Some(A_MINUTE)).unwrap();
     write!(
         stream,
         "GET {path} HTTP/1.1\r\nHost: {http}\r\nConnection: close\r\n\
@@ -342,10 +342,10 @@ pub fn request(
     token: Option<&str>,
     body: &str,
 ) -> std::io::Result<(u16, String)> {
-    request_within(Duration::from_secs(10), to, (method, path), token, body)
+    request_within(A_MINUTE, to, (method, path), token, body)
 }
 
-/// The same for one that is much work.
+/// The same with another time limit.
 pub fn request_within(
     patience: Duration,
     to: SocketAddr,

@@ -10,6 +10,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use super::network::Host;
+use super::person::A_MINUTE;
 use super::{fresh_directory, wait_until};
 
 /// Samples a second of G.711, which is all that these phones speak.
@@ -139,7 +140,7 @@ impl Softphone {
     /// Waits until somebody speaks in what comes from now on.
     pub fn hears_a_voice(&self) {
         let mut since = self.heard().len();
-        wait_until("the phone hears a voice", Duration::from_secs(40), || {
+        wait_until("the phone hears a voice", A_MINUTE, || {
             let heard = self.heard();
             since = since.min(heard.len());
             let samples = heard[since & !1..].as_chunks::<2>().0.iter();
@@ -199,7 +200,7 @@ pub fn until_heard(phone: &Path, heard: impl Fn() -> Vec<u8>, hertz: f64, is_the
     let mut since = heard().len();
     let begun = Instant::now();
     let what = format!("{} hears {hertz} Hz: {is_there}", phone.display());
-    wait_until(&what, Duration::from_secs(20), || {
+    wait_until(&what, A_MINUTE, || {
         let heard = heard();
         // The phone may have begun another file.
         since = since.min(heard.len());

@@ -62,7 +62,6 @@ fn calls_go_where_the_routing_test_says() {
     // A circle ends, and a variable reaches no destination.
     let sip = "127.0.214.1:5060".parse().unwrap();
     for key in ["2", "3"] {
-        // The failure is announced for nine seconds, which is nearly as long as a line waits for a message.
         let mut line = keys_ahead(sip, (key, "100"), key);
         admin.sees("cdrs", "/items/0/from/number", key);
         line.is_hung_up();

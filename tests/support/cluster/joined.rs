@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use super::super::{Node, fresh_directory, program, wait_until};
-use super::{Cluster, HALF_A_MINUTE};
+use super::{A_MINUTE, Cluster};
 
 impl Cluster {
     /// So many nodes. `change` edits the first one's file, which the others inherit. The password of
@@ -58,7 +58,7 @@ impl Cluster {
             .spawn()
             .unwrap();
         let file = folder.join("node.toml");
-        wait_until("the node is configured", HALF_A_MINUTE, || {
+        wait_until("the node is configured", A_MINUTE, || {
             fs::metadata(&file).is_ok_and(|file| file.len() > 0)
                 || joins.try_wait().unwrap().is_some()
         });

@@ -13,7 +13,7 @@ pub fn metrics(node: SocketAddr) -> io::Result<String> {
     let socket = socket_with(AddressFamily::INET, SocketType::STREAM, SocketFlags::CLOEXEC, None)?;
     // The first also limits how long it takes to connect.
     set_socket_timeout(&socket, Timeout::Send, Some(Duration::from_secs(2)))?;
-    set_socket_timeout(&socket, Timeout::Recv, Some(Duration::from_secs(10)))?;
+    set_socket_timeout(&socket, Timeout::Recv, Some(super::A_MINUTE))?;
     bind(&socket, &SocketAddr::from((Ipv4Addr::LOCALHOST, 0)))?;
     connect(&socket, &node)?;
     let (mut stream, mut answer) = (TcpStream::from(socket), String::new());
