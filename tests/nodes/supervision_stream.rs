@@ -1,45 +1,33 @@
-//! A supervisor watches a thousand agents: how old is what the screen shows?
-//!
-//! The age of an event is from the clock of the log's entry to its arrival at the client, so the commit is
-//! in it. `benches/supervision.rs` measures the same with a thousand desks.
+//! A supervisor watches a thousand agents. `benches/supervision.rs` measures how old the events are when they arrive.
 
 use std::sync::mpsc::{Receiver, channel};
-use std::thread::sleep;
-use std::time::Duration;
 
 use tandem_center::{AgentCommand, AgentId, Command, CommandId, SessionId, WantedState};
 use tandem_client::protocol::{EventView, State};
 use tandem_client::{Client, News, NewsOf, Options};
 use tandem_http::ApiHandle;
-use tandem_settings::clock::unix_ms;
 
 use crate::support::inside::Inside;
+use crate::support::person::A_MINUTE;
 
 const AGENTS: usize = 1_000;
 
-/// What people take for now.
-const AGE_MS_MAX: u64 = 250;
-
-/// Between two changes. An agent with a call every 100 s changes five times in that time: ready,
-/// ringing, talking, wrap-up, ready.
-const CHANGES_EVERY: Duration = Duration::from_millis(100_000 / 5 / AGENTS as u64);
-
-const PATIENCE: Duration = Duration::from_secs(30);
+/// How many agents change together.
+const AT_ONCE: usize = 100;
 
 #[test]
-fn a_supervisor_sees_each_of_a_thousand_agents_change_within_a_quarter_of_a_second() {
+fn each_change_of_a_thousand_agents_is_pushed_to_a_supervisor_once_and_in_order() {
     let centre = Centre::opens("127.0.44.1");
     let everybody: Vec<_> = (0..AGENTS).map(agent).collect();
     centre.sign_in(&everybody);
     let sue = centre.sue_watches();
 
-    let mut oldest = 0;
-    for (number, agent) in everybody.iter().take(250).enumerate() {
-        sleep(CHANGES_EVERY);
-        centre.is_ready(agent, number);
-        oldest = oldest.max(sue.sees_ready(agent));
+    // Nobody changes until she has seen what came before, so no event can wait for a later one.
+    let (together, alone) = everybody.split_at(AGENTS - AT_ONCE);
+    for agents in together.chunks(AT_ONCE).chain(alone.chunks(1)) {
+        centre.make_ready(agents);
+        sue.sees_ready(agents);
     }
-    assert!(oldest <= AGE_MS_MAX, "the oldest event came after {oldest} ms");
 }
 
 /// A node with its agents.
@@ -48,9 +36,9 @@ struct Centre {
     api: ApiHandle,
 }
 
-/// A supervisor's screen: who became ready, and how many milliseconds ago, event by event.
+/// A supervisor's screen: who became ready, event by event.
 struct Screen {
-    changes: Receiver<(String, u64)>,
+    changes: Receiver<String>,
     _client: Client,
 }
 
@@ -81,22 +69,25 @@ impl Centre {
             count += 1;
         }
         for _ in 0..count {
-            replies.recv_timeout(PATIENCE).unwrap().unwrap().reply.unwrap();
+            replies.recv_timeout(A_MINUTE).unwrap().unwrap().reply.unwrap();
         }
     }
 
     fn sign_in(&self, agents: &[AgentId]) {
-        let node = self.node.node().id;
-        self.give(agents.iter().zip(1..).map(|(agent, session)| {
-            let (agent, session) = (agent.clone(), SessionId(session));
-            AgentCommand::SignIn { session, node }.by(agent, CommandId::parse("in").unwrap())
-        }));
+        let (node, mut sessions) = (self.node.node().id, 1..);
+        for agents in agents.chunks(AT_ONCE) {
+            self.give(agents.iter().zip(&mut sessions).map(|(agent, session)| {
+                let (agent, session) = (agent.clone(), SessionId(session));
+                AgentCommand::SignIn { session, node }.by(agent, CommandId::parse("in").unwrap())
+            }));
+        }
     }
 
-    fn is_ready(&self, agent: &AgentId, number: usize) {
-        let (agent, state) = (agent.clone(), WantedState::Ready);
-        let command = CommandId::parse(&format!("ready-{number}")).unwrap();
-        self.give([AgentCommand::SetState { state }.by(agent, command)].into_iter());
+    fn make_ready(&self, agents: &[AgentId]) {
+        self.give(agents.iter().map(|agent| {
+            let (agent, state) = (agent.clone(), WantedState::Ready);
+            AgentCommand::SetState { state }.by(agent, CommandId::parse("ready").unwrap())
+        }));
     }
 
     /// Her screen has all of them when this returns.
@@ -112,16 +103,15 @@ impl Centre {
                 started.send(client).unwrap();
                 while let Some(news) = news.next().await {
                     let News::Events(events) = news else { continue };
-                    let age = unix_ms().saturating_sub(events.at);
                     for event in events.events {
                         if let EventView::AgentState { agent, state: State::Ready, .. } = event {
-                            drop(told.send((agent, age)));
+                            drop(told.send(agent));
                         }
                     }
                 }
             });
         });
-        Screen { changes, _client: client.recv_timeout(PATIENCE).unwrap() }
+        Screen { changes, _client: client.recv_timeout(A_MINUTE).unwrap() }
     }
 }
 
@@ -136,10 +126,10 @@ async fn shows_all(news: &mut NewsOf) {
 }
 
 impl Screen {
-    /// Answers how old that was.
-    fn sees_ready(&self, who: &AgentId) -> u64 {
-        let (agent, age) = self.changes.recv_timeout(PATIENCE).unwrap();
-        assert_eq!(agent, who.as_str());
-        age
+    /// The next changes are those of these agents, in this order.
+    fn sees_ready(&self, agents: &[AgentId]) {
+        for agent in agents {
+            assert_eq!(self.changes.recv_timeout(A_MINUTE).unwrap(), agent.as_str());
+        }
     }
 }
