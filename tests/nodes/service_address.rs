@@ -111,8 +111,12 @@ fn taking_and_releasing_can_be_repeated() {
         network.a.run(&["release"], service).succeeds();
         network.a.run(&["take"], service).succeeds();
         assert!(network.a.shown(service).contains("until deleted"), "{}", network.a.shown(service));
+        let began = Instant::now();
         network.a.run(&["take", "--lifetime-ms", "9000"], service).succeeds();
-        assert!(network.a.shown(service).contains("9 s unless renewed"));
+        let shown = network.a.shown(service);
+        let least = 9_u64.saturating_sub(began.elapsed().as_secs() + 1);
+        let is_left = |seconds| shown.contains(&format!("{seconds} s unless renewed"));
+        assert!((least..=9).any(is_left), "{shown}");
         network.a.run(&["release"], service).succeeds();
         network.a.run(&["release"], service).succeeds();
         assert!(!network.a.has(address));

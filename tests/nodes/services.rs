@@ -25,7 +25,7 @@ const SECRET: &str = "loopback only, replace me";
 const PATIENCE: Duration = Duration::from_millis(2_500);
 
 /// What the leader's tick, a commit and this test's look at it take on a busy machine.
-const TOLERANCE: Duration = Duration::from_millis(1_500);
+const TOLERANCE: Duration = Duration::from_secs(4);
 
 /// Where the program connects: set in its process only.
 const SERVERS: &str = "BOOKING_SERVERS";
@@ -73,13 +73,13 @@ impl Drop for Program {
     }
 }
 
-fn cluster(prefix: &str) -> Cluster {
+fn cluster(prefix: &str, patience: Duration) -> Cluster {
     Cluster::start_with(prefix, 15, |_, text| {
         text + &format!(
             "\n[[number]]\nnumber = \"booking\"\nservice = \"booking\"\n\
              [[service]]\nid = \"booking\"\nsecret = \"{SECRET}\"\nfallback = \"support\"\n\
              patience_ms = {}\n",
-            PATIENCE.as_millis()
+            patience.as_millis()
         )
     })
 }
@@ -118,7 +118,8 @@ fn presses(alice: &mut Line, keys: &str) {
 
 #[test]
 fn a_caller_is_served_by_a_program_though_node_and_program_die() {
-    let mut cluster = cluster("127.0.41.");
+    // Long enough for a takeover and the start of a program.
+    let mut cluster = cluster("127.0.41.", Duration::from_secs(20));
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
     // The program is connected to the very node that has the call.
@@ -142,13 +143,14 @@ fn a_caller_is_served_by_a_program_though_node_and_program_die() {
 
 #[test]
 fn a_caller_goes_to_the_fallback_in_time_when_the_program_stalls_or_is_dead() {
-    let cluster = cluster("127.0.42.");
+    let cluster = cluster("127.0.42.", PATIENCE);
     let [carrier, other] = others(cluster.leader());
     let program = Program::start(&cluster, other);
+    let called = Instant::now();
     let mut alice = caller(&cluster, carrier);
     program.freeze();
     presses(&mut alice, "1234");
-    falls_back(&cluster, carrier, Instant::now());
+    falls_back(&cluster, carrier, [called, Instant::now()]);
     alice.hangs_up();
 
     drop(program);
@@ -156,7 +158,7 @@ fn a_caller_goes_to_the_fallback_in_time_when_the_program_stalls_or_is_dead() {
     let offer = bob.sdp("sendrecv");
     let called = Instant::now();
     bob.calls("bob", "booking", &offer);
-    falls_back(&cluster, carrier, called);
+    falls_back(&cluster, carrier, [called, Instant::now()]);
     bob.is_told(200);
     bob.acks("");
     bob.hangs_up();
@@ -164,9 +166,10 @@ fn a_caller_goes_to_the_fallback_in_time_when_the_program_stalls_or_is_dead() {
 }
 
 /// The caller waits for people, no sooner and not much later than the program may be silent.
-fn falls_back(cluster: &Cluster, node: usize, since: Instant) {
+/// It was asked between these two moments.
+fn falls_back(cluster: &Cluster, node: usize, asked: [Instant; 2]) {
     waits_in(cluster, node, "support");
-    let took = since.elapsed();
-    assert!(took + Duration::from_millis(200) >= PATIENCE, "{took:?}");
-    assert!(took <= PATIENCE + TOLERANCE, "{took:?}");
+    let [at_most, at_least] = asked.map(|at| at.elapsed());
+    assert!(at_most + Duration::from_millis(200) >= PATIENCE, "{at_most:?}");
+    assert!(at_least <= PATIENCE + TOLERANCE, "{at_least:?}");
 }

@@ -29,13 +29,13 @@ fn a_call_goes_on_when_the_node_that_carries_it_is_killed() {
     talking.finishes(HALF_A_MINUTE);
     cluster.records_are(other, 1);
     // New callers are served at the address, too; and the node gets it back.
-    let next = cluster.dials_echo_at(carrier);
+    let mut next = calls_the_echo(&cluster, carrier);
     cluster.wait_for_owned_call(&[leader, other]);
     cluster.restart(carrier);
     wait_until("the call is back", HALF_A_MINUTE, || {
         cluster.metric(carrier, "tandem_calls_owned") == Some(1.0)
     });
-    next.finishes(HALF_A_MINUTE);
+    hangs_up(&mut next);
     cluster.records_are(carrier, 2);
 }
 
@@ -98,16 +98,14 @@ fn a_call_goes_on_when_the_node_that_carries_it_is_frozen_and_wakes_again() {
     let cluster = Cluster::start("127.0.0.7", 15);
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
-    let talking = cluster.talks_at(carrier);
+    let mut alice = calls_the_echo(&cluster, carrier);
+    cluster.wait_for_owned_call(&[carrier]);
     cluster.nodes[carrier - 1].freeze();
     cluster.wait_for_owned_call(&[leader, other]);
     // It wakes in the middle of the call, learns that it was missed, and gets its address back.
     cluster.nodes[carrier - 1].thaw();
     cluster.wait_for_owned_call(&[carrier]);
-    talking.finishes(HALF_A_MINUTE);
-    for node in 1..=3 {
-        cluster.records_are(node, 1);
-    }
+    ends_as_one_call(&cluster, &mut alice);
 }
 
 #[test]
@@ -194,11 +192,26 @@ fn calls_a_frozen_node(addresses: &str) -> (Cluster, usize, Line) {
     (cluster, carrier, alice)
 }
 
-fn ends_as_one_call(cluster: &Cluster, alice: &mut Line) {
+/// A call that lasts until the test ends it.
+fn calls_the_echo(cluster: &Cluster, node: usize) -> Line {
+    let mut alice = Line::new("127.0.0.201", cluster.sip(node));
+    let offer = alice.sdp("sendrecv");
+    alice.calls("alice", "echo", &offer);
+    let answer = alice.repeats_until(&[200], HALF_A_MINUTE);
+    alice.goes_on(&answer);
+    alice.acks("");
+    alice
+}
+
+fn hangs_up(alice: &mut Line) {
     // The address may still be moving, so the BYE is repeated as a phone would.
     alice.says_bye();
     let told = alice.repeats_until(&[200, 481], HALF_A_MINUTE);
     assert_eq!(told.status(), 200, "{told:?}");
+}
+
+fn ends_as_one_call(cluster: &Cluster, alice: &mut Line) {
+    hangs_up(alice);
     for node in 1..=3 {
         cluster.records_are(node, 1);
     }

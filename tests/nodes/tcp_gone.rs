@@ -22,8 +22,8 @@ fn entries(ip: &str) -> String {
     )
 }
 
-/// Well below Timer B.
-const SOON: Duration = Duration::from_secs(3);
+/// Well below Timer B, and the 15 s for which an offer rings.
+const SOON: Duration = Duration::from_secs(8);
 
 #[test]
 fn a_target_that_refuses_the_connection_is_a_call_that_failed_at_once() {

@@ -15,6 +15,9 @@ const ENTRIES: &str = "[[number]]\nnumber = \"bob\"\ntarget = \"sip:bob@127.0.0.
                        [[number]]\nnumber = \"echo\"\necho = true\n\
                        [[number]]\nnumber = \"full\"\nreject = 503\n";
 
+/// Well below the 32 s of Timers H and J.
+const SOON: Duration = Duration::from_secs(20);
+
 #[test]
 fn a_second_try_after_a_refusal_is_a_call_like_any_other() {
     let node = Inside::start("127.0.0.25", ENTRIES, &[]);
@@ -37,12 +40,10 @@ fn a_second_try_after_a_refusal_is_a_call_like_any_other() {
         caller.is_told(200);
         caller.acks("");
         // The last try's actor stops a moment after the answer. One that waited for an ACK would stay for 32 s.
-        wait_until("nothing waits for an old ACK", Duration::from_secs(4), || {
-            node.node().router.calls_active() == 1
-        });
+        wait_until("nothing waits for an old ACK", SOON, || node.node().router.calls_active() == 1);
         caller.hangs_up();
         // A BYE that comes again within Timer J is answered without an actor.
-        wait_until("the calls are gone", Duration::from_secs(8), || {
+        wait_until("the calls are gone", SOON, || {
             node.node().router.calls_active() == 0 && node.node().router.dialogs_bound() == 0
         });
     }

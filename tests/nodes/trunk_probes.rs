@@ -112,7 +112,7 @@ fn a_trunk_that_one_of_three_nodes_does_not_reach_is_passed_over_at_that_node_on
     assert_eq!(cluster.metric(3, "tandem_trunk_reached{trunk=\"main\"}"), Some(0.0));
     assert_eq!(cluster.metric(1, "tandem_trunk_reached{trunk=\"main\"}"), Some(1.0));
     let begun = "tandem_trunk_calls_begun{direction=\"out\",trunk=\"main\"}";
-    assert_eq!(cluster.metric(2, begun), Some(2.0));
+    wait_until("node 2 has counted it", SOON, || cluster.metric(2, begun) == Some(2.0));
     let table = ctl(&cluster, "trunks");
     let line = table.lines().find(|line| line.starts_with("main")).expect("a line of it");
     assert!(line.contains("not node 3"), "{table}");
@@ -172,10 +172,11 @@ impl Exchange {
                     "INVITE" => 486,
                     _ => 0,
                 };
+                // Before the answer, since the test looks as soon as that has had its effect.
+                hears.lock().unwrap().push(message.clone());
                 if status > 0 {
                     socket.send_to(message.answer(status).as_bytes(), from).unwrap();
                 }
-                hears.lock().unwrap().push(message);
             }
         });
         Self { address, status, heard, ends, thread: Some(thread) }

@@ -11,7 +11,7 @@ fn node_at(ip: &str, more: &str) -> Inside {
         "[[number]]\nnumber = \"out\"\nflow = \"out\"\n\
          [[number]]\nnumber = \"echo\"\necho = true\n\
          [[trunk]]\nname = \"main\"\naddress = \"sip:{ip}:5091\"\nprefix = \"9\"\n\
-         strip_prefix = true\npriority = 1\nresponse_seconds = 1\n{more}\n\
+         strip_prefix = true\npriority = 1\n{more}\n\
          [[trunk]]\nname = \"spare\"\naddress = \"sip:{ip}:5092\"\nprefix = \"9\"\n\
          strip_prefix = true\nadd_prefix = \"+49\"\n"
     );
@@ -50,7 +50,7 @@ fn a_trunk_that_takes_no_calls_is_stood_in_for_and_left_alone_as_long_as_it_asks
 
 #[test]
 fn a_trunk_that_says_nothing_is_given_up_and_cancelled_should_it_wake() {
-    let node = node_at("127.0.0.62", "");
+    let node = node_at("127.0.0.62", "response_seconds = 1");
     let (mut caller, mut main, mut spare) =
         (node.phone(), node.phone_at(5091), node.phone_at(5092));
     let offer = caller.sdp("sendrecv");
@@ -73,7 +73,7 @@ fn a_trunk_that_says_nothing_is_given_up_and_cancelled_should_it_wake() {
 
 #[test]
 fn a_trunk_that_tries_is_waited_for() {
-    let node = node_at("127.0.0.63", "");
+    let node = node_at("127.0.0.63", "response_seconds = 1");
     let (mut caller, mut main, mut spare) =
         (node.phone(), node.phone_at(5091), node.phone_at(5092));
     let offer = caller.sdp("sendrecv");
