@@ -44,13 +44,14 @@ export default defineConfig({
   retries: 0,
   // A browser and its nodes keep a core busy.
   workers: "100%",
-  timeout: 180_000,
+  timeout: 300_000,
   globalTimeout: 3_600_000,
   reportSlowTests: null,
-  expect: { timeout: 30_000 },
+  // After one slow answer, the desk waits up to 30 s before it reads again: see src/freshness.ts.
+  expect: { timeout: 60_000 },
   use: {
-    actionTimeout: 30_000,
-    navigationTimeout: 30_000,
+    actionTimeout: 60_000,
+    navigationTimeout: 60_000,
     trace: { mode: "retain-on-failure", screenshots: FULL_TRACE, snapshots: FULL_TRACE, sources: FULL_TRACE },
   },
   // Projects run in their order and never share a worker, so no file meets the addresses or firewall rules of another.

@@ -89,11 +89,15 @@ export async function pageHears(page: Page | Frame, hertz: number, does = true):
   await until(`the page hears ${hertz} Hz: ${does}`, async () => (await above(page, hertz)) > 15 === does);
 }
 
-/** Waits until nothing moves or fades any more. */
+/** Waits until nothing moves or fades any more. A button is pale until its write is answered, which may be after the result shows. */
 async function stands(page: Page): Promise<void> {
   await page.evaluate(async () => {
-    // What is new begins to move with the next frame.
-    await new Promise((then) => requestAnimationFrame(() => requestAnimationFrame(then)));
+    const deadline = performance.now() + 15_000;
+    const isBusy = () => [...document.querySelectorAll(".ant-btn-loading")].some((one) => one.checkVisibility());
+    do {
+      // What is new begins to move with the next frame.
+      await new Promise((then) => requestAnimationFrame(() => requestAnimationFrame(then)));
+    } while (isBusy() && performance.now() < deadline);
     const moving = document.getAnimations().filter((one) => one.effect?.getComputedTiming().endTime !== Infinity);
     await Promise.allSettled(moving.map((one) => one.finished));
   });
