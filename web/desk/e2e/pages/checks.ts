@@ -45,7 +45,8 @@ export async function loadAxe(page: Page): Promise<void> {
 
 /** Checks one page. It sees the requests and exceptions from its creation on. */
 export class Checks {
-  private readonly requests = new Set<Request>();
+  /** The requests under way. `Response.finished` would wait for ever for one that fails after its headers. */
+  private readonly requests = new Map<Request, { ended: Promise<void>; end: () => void }>();
   private readonly exceptions: Finding[] = [];
   /** The API's latest answer at each path. */
   private readonly answers = new Map<string, Response>();
@@ -58,15 +59,16 @@ export class Checks {
     page.on("pageerror", (error) => note(error.message));
     page.on("console", (message) => /Content.Security.Policy/i.test(message.text()) && note(message.text()));
     page.on("request", (request) => {
-      if (request.isNavigationRequest() && request.frame() === page.mainFrame()) this.requests.clear();
-      if (["fetch", "script", "stylesheet"].includes(request.resourceType())) this.requests.add(request);
+      if (request.isNavigationRequest() && request.frame() === page.mainFrame())
+        for (const earlier of this.requests.keys()) this.end(earlier);
+      if (["fetch", "script", "stylesheet"].includes(request.resourceType())) this.begin(request);
     });
     page.on("response", (response) => {
       const { pathname } = new URL(response.url());
       if (pathname.startsWith("/api/v1/")) this.answers.set(pathname, response);
     });
-    page.on("requestfinished", (request) => this.requests.delete(request));
-    page.on("requestfailed", (request) => this.requests.delete(request));
+    page.on("requestfinished", (request) => this.end(request));
+    page.on("requestfailed", (request) => this.end(request));
   }
 
   /** The layout at both sizes and axe at the present one, which the page keeps. */
@@ -113,10 +115,23 @@ export class Checks {
       await this.page.evaluate(`${scriptFor(this.vocabulary)};undefined`);
     // An answer may lead to further requests, but a live page never stops asking.
     for (let round = 0; round < 5; round++) {
-      await Promise.allSettled([...this.requests].map(async (request) => (await request.response())?.finished()));
+      await Promise.all([...this.requests.values()].map(({ ended }) => ended));
       await this.page.evaluate(standStill, { loading: LOADING, timeoutMs: LOADING_TIMEOUT_MS });
       if (this.requests.size === 0) return;
     }
+  }
+
+  private begin(request: Request): void {
+    let end = (): void => undefined;
+    const ended = new Promise<void>((resolve) => {
+      end = resolve;
+    });
+    this.requests.set(request, { ended, end });
+  }
+
+  private end(request: Request): void {
+    this.requests.get(request)?.end();
+    this.requests.delete(request);
   }
 
   /** What somebody has typed, such as a result called "Callback", may read like one of the desk's English labels. */

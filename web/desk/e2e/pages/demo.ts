@@ -97,6 +97,20 @@ function client(server: string, authorization = ""): Ask {
   };
 }
 
+/** A token holds for 15 minutes, and the tour may take longer. */
+const TOKEN_USED_MS = 600_000;
+
+function administrator(server: string): Ask {
+  let [token, since] = ["", 0];
+  return async <T>(path: string, method?: string, json?: unknown): Promise<T> => {
+    if (Date.now() - since > TOKEN_USED_MS) {
+      ({ token } = await client(server)<{ token: string }>("login", "POST", { user: "admin", password: "admin" }));
+      since = Date.now();
+    }
+    return client(server, `Bearer ${token}`)<T>(path, method, json);
+  };
+}
+
 export interface Demo {
   process: ChildProcess;
   server: string;
@@ -111,8 +125,7 @@ export async function startDemo(): Promise<Demo> {
   const [process, url] = await demonstration("--at", "127.0.49.1");
   const server = new URL(url).host;
   try {
-    const { token } = await client(server)<{ token: string }>("login", "POST", { user: "admin", password: "admin" });
-    const ask = client(server, `Bearer ${token}`);
+    const ask = administrator(server);
     // The demo changes its configuration once, which would conflict with the change below.
     await until("the demo has archived a template", async () =>
       JSON.stringify(await ask("configuration/revisions")).includes("holidays"),
