@@ -9,15 +9,33 @@ import { browser, Caller, cleanUp, goesReady, pageHears, signsIn } from "./world
 const [ONE] = SERVERS as [string];
 
 /** What the microphone and the caller play, in hertz. */
-const ANA = 600;
+const EVA = 600;
 const CUSTOMER = 1_000;
+
+/** Its calls ring for longer than a takeover takes on a busy machine. */
+const CENTRE = `
+[[queue]]
+id = "patient"
+ring_seconds = 60
+wrap_up_seconds = 10
+record = true
+waiting_flow = "hold_on"
+[[number]]
+number = "patient"
+queue = "patient"
+[[agent]]
+id = "eva"
+password = "eva"
+queues = ["patient"]
+answers_on = "phone"
+`;
 
 const cluster = new Cluster();
 let chromium: Browser;
 
 test.beforeAll(async () => {
-  await cluster.start();
-  chromium = await browser(ANA);
+  await cluster.start(undefined, CENTRE);
+  chromium = await browser(EVA);
 });
 test.afterAll(async () => {
   await chromium?.close();
@@ -27,15 +45,15 @@ test.afterAll(async () => {
 
 test("the agent can still answer, and the record shows the takeover and the hold", async () => {
   const customer = new Caller("4711", "127.0.46.1", CUSTOMER);
-  const ana = await signsIn(await chromium.newContext(), ONE, "ana");
-  await goesReady(ana);
-  await ana.locator("[data-testid=phone][data-state=ready]").waitFor();
-  customer.calls("sales", ONE);
-  const answer = ana.getByRole("button", { name: /^Answer/ });
+  const eva = await signsIn(await chromium.newContext(), ONE, "eva");
+  await goesReady(eva);
+  await eva.locator("[data-testid=phone][data-state=ready]").waitFor();
+  customer.calls("patient", ONE);
+  const answer = eva.getByRole("button", { name: /^Answer/ });
   await answer.waitFor();
 
   let rings = 0;
-  ana.on("websocket", (socket) => {
+  eva.on("websocket", (socket) => {
     socket.on("framereceived", ({ payload }) => {
       if (socket.url().includes("/phone?") && String(payload).includes('"rings"')) rings += 1;
     });
@@ -43,15 +61,15 @@ test("the agent can still answer, and the record shows the takeover and the hold
   cluster.kill(ONE);
   await until("her new phone rings", () => rings > 0);
   await answer.click();
-  await Promise.all([pageHears(ana, CUSTOMER), customer.hears(ANA)]);
+  await Promise.all([pageHears(eva, CUSTOMER), customer.hears(EVA)]);
   expect(rings).toBe(1);
 
-  await ana.getByRole("button", { name: "Hold", exact: true }).click();
-  await customer.hears(ANA, false);
-  await ana.getByRole("button", { name: "Resume" }).click();
-  await ana.getByRole("button", { name: "Hang up", exact: true }).click();
-  await ana.getByTestId("own-calls").locator("a[href^='#/calls/']").click();
-  await ana.getByText("Moves to another server during this call: 1").waitFor();
-  await ana.getByText(/\(0:\d\d on hold\)/).waitFor();
+  await eva.getByRole("button", { name: "Hold", exact: true }).click();
+  await customer.hears(EVA, false);
+  await eva.getByRole("button", { name: "Resume" }).click();
+  await eva.getByRole("button", { name: "Hang up", exact: true }).click();
+  await eva.getByTestId("own-calls").locator("a[href^='#/calls/']").click();
+  await eva.getByText("Moves to another server during this call: 1").waitFor();
+  await eva.getByText(/\(0:\d\d on hold\)/).waitFor();
   customer.end();
 });

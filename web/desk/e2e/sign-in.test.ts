@@ -181,14 +181,14 @@ test("groups decide at every sign-in, and a name takes over nobody's account", a
   const [eva, namesake] = await Promise.all([signOn("eva"), signOn("namesake")]);
   expect(namesake).toMatchObject({ agent: provider.loginOf("namesake"), role: "agent" });
   const settings = (): Promise<unknown> => ask(`GET configuration/people/${eva.agent}`, admin);
-  expect(await settings()).toMatchObject({ name: "eva@example.com", team: "day", queues: ["support"] });
+  await expect.poll(settings).toMatchObject({ name: "eva@example.com", team: "day", queues: ["support"] });
   expect(outcome(await ask("POST login", "", { user: eva.agent, password: "" }))).toBe("login-wrong");
 
   // With a new signing key, and the groups in the ID token.
   provider.restart({ conformIdTokenClaims: false });
   accounts.eva = { preferred_username: "eva.married@example.com", groups: ["qa"] };
   expect(await signOn("eva")).toMatchObject({ agent: eva.agent, areas: { quality: "supervisor" } });
-  expect(JSON.stringify(await settings())).not.toMatch(/"day"|"support"/);
+  await expect.poll(async () => JSON.stringify(await settings())).not.toMatch(/"day"|"support"/);
   expect(await renews(eva.token)).toBe(eva.agent);
   accounts.eva.groups = ["alumni"];
   expect(outcome(await signOn("eva"))).toBe("sso-no-group");
@@ -230,7 +230,7 @@ test("a verified address links an existing person and ends their password, also 
   expect(await renews(before.token)).toBe("max");
   accounts.max.email_verified = true;
   expect(outcome(await signOn("max"))).toBe("max");
-  expect(await ask("GET configuration/people/max", admin)).toMatchObject({ name: "Max", team: "day" });
+  await expect.poll(() => ask("GET configuration/people/max", admin)).toMatchObject({ name: "Max", team: "day" });
   await expect.poll(() => renews(before.token)).toBe("not-logged-in");
   await expect.poll(async () => outcome(await logIn("max"))).toBe("login-wrong");
   await isAudited("person=max", ["link-identity"]);

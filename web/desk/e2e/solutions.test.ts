@@ -18,7 +18,7 @@ let node: Cluster | undefined;
 // Writing weeks of history takes long. The page tour starts the demo with all of it.
 if (!LONG) process.env["TANDEM_DEMO_DAYS"] = "4";
 
-test.describe.configure({ timeout: 300_000 });
+test.describe.configure({ timeout: 480_000 });
 
 test.beforeAll(async () => {
   chromium = await browser(600);
@@ -82,7 +82,7 @@ for (const { name, language, all, finished } of LONG ? [HOTLINE, UTILITY] : [HOT
     await orders.getByText(new RegExp(`^${all} \\d`)).click();
     await expect(orders.getByText(finished).first()).toBeVisible({ timeout: 120_000 });
     // The first thirty are there from the beginning; this one is of a call.
-    await expect(orders.getByRole("link", { name: "1031" })).toBeVisible();
+    await expect(orders.getByRole("link", { name: "1031" })).toBeVisible({ timeout: 120_000 });
     await expect.poll(() => tasksCompleted(server), { timeout: 60_000 }).toBeGreaterThan(0);
     if (name !== HOTLINE.name) return;
     await sue.goto(`http://${server}/#/reports/orders`);

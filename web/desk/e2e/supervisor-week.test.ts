@@ -349,6 +349,8 @@ test("a mistaken review is corrected and withdrawn, which the agent and the repo
   await press(sue, "Save correction");
   await expect(ana.getByTestId("comments")).toContainText(/Correction.*score before: 87.5.*The line dropped/);
   await looksWell(ana, "corrected-review");
+  // Until then the correction is still a draft, which would survive the reload.
+  await sue.getByRole("button", { name: "Correct or withdraw" }).waitFor();
   await open(sue, `reports?period=days&from=${from}&to=${to}`);
   await sue.reload();
   await expect(

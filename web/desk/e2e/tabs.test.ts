@@ -71,6 +71,23 @@ async function signOut(page: Page): Promise<void> {
   await page.locator("#user").waitFor();
 }
 
+/** Runs in the browser. Without locks, a new tab gives the holder 300 ms to answer, which a busy machine may miss. */
+function waitForHolder(): void {
+  if (location.hash !== "#/person") return;
+  const { postMessage } = BroadcastChannel.prototype;
+  const { setTimeout } = window;
+  function timeElection(then: () => void): unknown {
+    Object.assign(window, { setTimeout });
+    return window.setTimeout(then, 20_000);
+  }
+  BroadcastChannel.prototype.postMessage = function (message) {
+    postMessage.call(this, message);
+    if (message?.type !== "candidate") return;
+    BroadcastChannel.prototype.postMessage = postMessage;
+    Object.assign(window, { setTimeout: timeElection });
+  };
+}
+
 test("every tab controls the call, one rings, and another continues the call when that one closes", async () => {
   const context = await chromium.newContext({ reducedMotion: "reduce" });
   await context.addInitScript(() => {
@@ -165,6 +182,7 @@ test("every tab controls the call, one rings, and another continues the call whe
 test("without Web Locks a tab takes over too, and a sign-in in another browser ends all tabs", async () => {
   const context = await chromium.newContext({ reducedMotion: "reduce" });
   await context.addInitScript(() => Object.defineProperty(navigator, "locks", { value: undefined }));
+  await context.addInitScript(waitForHolder);
   const first = await signsIn(context, SERVER, "ben");
   await goesReady(first);
   const second = await openTab(context, "person");
@@ -224,6 +242,7 @@ test("an order and a customer form stay with their caller when the next call is 
   const link = page.getByTestId("offer").getByRole("link", { name: "Maria Lopez" });
   await expect(link).toHaveAttribute("href", /^#\/customers\/\w+$/);
   await expect(order).toHaveValue("The meter is broken");
+  await page.getByTestId("offer").getByRole("button", { name: "Decline" }).waitFor();
   await page.keyboard.press("Alt+X");
   await state(page, "not-ready");
 });

@@ -195,10 +195,12 @@ test("the summary reaches the note and the order's draft once it is confirmed, a
 test("the second pass replaces the lines, the search finds them, and a click plays one", async () => {
   await sue.goto(`http://${THREE}/#/calls/${recording}`);
   await sue.locator("[data-testid=transcript][data-state=final]").waitFor();
+  const read = (): Promise<Http.Transcript> => get(`recordings/${recording}/transcript`);
+  await until("Ana's node has it too", async () => (await read()).state === "final");
   await ana.keyboard.press("Control+k");
   await ana.getByRole("dialog").getByRole("combobox").fill("kettle");
   await ana.getByRole("option", { name: /4711.*kettle/i }).click();
-  const { lines, began } = await get<Http.Transcript>(`recordings/${recording}/transcript`);
+  const { lines, began } = await read();
   expect(new Set(lines.map(({ speaker, agent }) => agent ?? speaker))).toEqual(new Set(["customer", "ana"]));
 
   const last = ana.getByTestId("transcript").locator(".transcript-line").last();

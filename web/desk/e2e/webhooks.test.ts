@@ -95,6 +95,8 @@ test("an endpoint is added, tested, rotated, paused and replayed", async () => {
   expect(second).not.toBe(first);
   await click("Send test event");
   expect(await next()).toBe(TEST);
+  // The receiver may be ahead of the page, which takes no other click until its write is answered.
+  await expect(page.getByRole("row", { name: /webhook.test.*Delivered/ })).toHaveCount(2);
 
   await click("Pause");
   await page.getByText("Paused", { exact: true }).waitFor();
