@@ -84,12 +84,20 @@ test("a desk stays at a node that is only slow, and leaves one that is silent", 
   const ben = new Desk("ben");
   context.after(() => ben.client.stop());
   const server = await ben.connects(1);
-  const fetched = context.mock.method(globalThis, "fetch");
+  // The other nodes' answers wait for its own node's, or a busy machine would make that one look silent.
+  const send = globalThis.fetch;
+  let own: Promise<unknown> = Promise.resolve();
+  const fetched = context.mock.method(globalThis, "fetch", (...request: Parameters<typeof fetch>): Promise<Response> => {
+    const answer = send(...request);
+    if (String(request[0]).startsWith(server)) own = answer;
+    return Promise.all([answer, own]).then(([response]) => response);
+  });
   ben.deafTo = '"pong"';
   await until("it probes a second time", () => fetched.mock.callCount() > SERVERS.length);
   ben.deafTo = undefined;
   await ben.client.command({ do: "ready" });
   assert.equal(ben.connections().length, 1);
+  fetched.mock.restore();
 
   const frozen = Date.now();
   cluster.kill(server, "SIGSTOP");
@@ -115,8 +123,11 @@ test("desk and supervisor go on at another node, with each event once and each c
   ana.deafTo = '"lunch-1"';
   const lunch = ana.client.command({ do: "not-ready", reason: "lunch" }, "lunch-1");
   await until("it is done", () => sue.states("ana").at(-1) === "not-ready");
+  // The reply may still be on its way until the connection ends.
+  ana.client.listen((news) => {
+    if (news.is === "disconnected") ana.deafTo = undefined;
+  });
   cluster.kill(server);
-  ana.deafTo = undefined;
   const other = await ana.connects(2);
   assert.notEqual(other, server);
   assert.deepEqual(await lunch, { is: "done" });

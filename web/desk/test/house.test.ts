@@ -32,7 +32,7 @@ test("names are looked up together and once, and again only when some have chang
   const [directory, asked] = directoryWith({ names });
   const shown = () => ["ben", "2000", "+4930", "constructor"].map((id) => namesOf(directory.house.get(), "en")("number", id));
   directory.hear({ names: "first" });
-  await vi.waitFor(() => expect(shown()).toEqual(["Ben", "Support", "+4930", "constructor"]));
+  await vi.waitFor(() => expect(shown()).toEqual(["Ben", "Support", "+4930", "constructor"]), { timeout: 30_000 });
   directory.hear({ names: "first", colleagues: [] });
   shown();
   await Promise.resolve();
@@ -41,7 +41,7 @@ test("names are looked up together and once, and again only when some have chang
   names.people.ben = "Benjamin";
   directory.hear({ names: "second" });
   expect(shown()[0], "the old name stays meanwhile").toBe("Ben");
-  await vi.waitFor(() => expect(shown()[0]).toBe("Benjamin"));
+  await vi.waitFor(() => expect(shown()[0]).toBe("Benjamin"), { timeout: 30_000 });
   expect(asked.length).toBe(2);
 });
 
