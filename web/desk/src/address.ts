@@ -1,7 +1,7 @@
 // The page's address holds what is shown, so that a reload, Back and a link keep the view: `#/orders/1001?state=new`.
 
 import { useEffect, useRef } from "react";
-import { type NavigateOptions, useLocation, useNavigate, useSearchParams } from "react-router";
+import { type NavigateOptions, type Path, parsePath, useLocation, useNavigate, useSearchParams } from "react-router";
 
 /** The parts of the path after the page's name: `["1001"]` for `#/orders/1001`. */
 export function usePathParts(): string[] {
@@ -16,16 +16,28 @@ function decoded(part: string): string {
   }
 }
 
+function address(): Partial<Path> {
+  return parsePath(location.hash.slice(1));
+}
+
+/** Returns a function that says whether the person is still at the path that is shown now. */
+export function rememberPath(): () => boolean {
+  const { pathname } = address();
+  return () => address().pathname === pathname;
+}
+
 export type Filters = Record<string, string | undefined>;
 
 /**
  * The filters in the address, and a function that changes some of them. An empty value removes a filter.
- * Each change is a step for Back, unless it has `replace`, as typing should.
+ * Each change is a step for Back, unless it has `replace`, as typing should. One that comes after the person has left does nothing.
  */
 export function useFilters(): [Filters, (changes: Filters, options?: { replace?: boolean }) => void] {
   const [params, setParams] = useSearchParams();
+  const isStillHere = rememberPath();
   function change(changes: Filters, options: { replace?: boolean } = {}): void {
-    const entries = Object.entries({ ...Object.fromEntries(params), ...changes });
+    if (!isStillHere()) return;
+    const entries = Object.entries({ ...Object.fromEntries(new URLSearchParams(address().search)), ...changes });
     setParams(
       entries.filter((entry): entry is [string, string] => Boolean(entry[1])),
       options,

@@ -60,8 +60,8 @@ export class Api {
   isOver: () => void = () => undefined;
   /** Resolves once no form about this path has unsaved changes, or at once for the save of a form. It rejects if the user cancels. */
   settle: (path: string, savedForm?: string) => Promise<void> = async () => undefined;
-  /** Told of each write that was tried, also of a refused one: what the screen shows may be the reason. */
-  onWrite: (route: Route) => void = () => undefined;
+  /** Told of each write as it is sent. */
+  onWrite: (route: Route, answer: Promise<unknown>) => void = () => undefined;
   /** Prepares an error for people, before it is thrown. */
   explain: (error: ErrorBody) => Promise<void> = async () => undefined;
   private renewing: Promise<string | undefined> | undefined;
@@ -74,11 +74,9 @@ export class Api {
     if (isRead(route, input as Input)) return this.ask(url, question);
     if (!isQuiet && !ignoresDrafts) await this.settle(pathOf(route, input as Input), form);
     const send = (idempotencyKey?: string) => this.ask<Gives<typeof route>>(url, { ...question, idempotencyKey });
-    try {
-      return await this.once.write({ target: `${question.method} ${url}`, content: body ?? json, isQuiet, send });
-    } finally {
-      if (!isQuiet) this.onWrite(route);
-    }
+    const answer = this.once.write({ target: `${question.method} ${url}`, content: body ?? json, isQuiet, send });
+    if (!isQuiet) this.onWrite(route, answer);
+    return answer;
   };
 
   /** Who is logged in at this browser, if anybody is. */

@@ -19,6 +19,8 @@ const PAUSE_MAX_MS = 30_000;
 const CALM_MS = 3_000;
 /** Other people's writes keep the node busy with one read for a twentieth of the time at most. */
 const PAUSE_PER_COST = 20;
+/** How long a write of this desk holds back the reads that it affects. A longer one, such as an import, shows its progress. */
+const HOLD_MAX_MS = 2_000;
 
 /** Nothing is cached once no page shows it: an erased customer must not return with Back. */
 export const queries: QueryClient = new QueryClient({
@@ -36,12 +38,15 @@ export interface Followed extends Record<string, unknown> {
 interface Pace {
   timer?: ReturnType<typeof setTimeout> | undefined;
   dueAt: number;
-  costMs: number;
+  /** How long the last two reads took. One slow answer alone says little. */
+  costsMs: [number, number];
   /** By topic: when it was last written, and the pause before the next read. */
   topics: Map<string, { at: number; pauseMs: number }>;
 }
 
 const paces = new WeakMap<Query, Pace>();
+/** This desk's writes that have no answer yet, each by the end of its hold. */
+const unanswered = new Map<Promise<unknown>, Route>();
 let refreshing: Promise<unknown> = Promise.resolve();
 
 /** Resolves when the screen shows the result of the last write. */
@@ -61,7 +66,7 @@ function followed(): [Query, Followed][] {
 }
 
 function paceOf(query: Query): Pace {
-  const pace = paces.get(query) ?? { dueAt: 0, costMs: 0, topics: new Map() };
+  const pace: Pace = paces.get(query) ?? { dueAt: 0, costsMs: [0, 0], topics: new Map() };
   paces.set(query, pace);
   return pace;
 }
@@ -81,10 +86,13 @@ function schedule(query: Query, pauseMs: number): void {
   pace.timer = setTimeout(async () => {
     // A running request may be older than the change. It is not cancelled, or a slow line would never show anything.
     if (query.state.fetchStatus === "fetching") await refetch(query, false);
+    // Else the page could show a write as done while its dialog is still open and its buttons ignore clicks.
+    const { route } = query.meta as Followed;
+    await Promise.all([...unanswered].flatMap(([hold, write]) => (affects(write, route) ? [hold] : [])));
     pace.timer = undefined;
     const [before, began] = [query.state.data, Date.now()];
     await refetch(query, false);
-    pace.costMs = Date.now() - began;
+    pace.costsMs = [Date.now() - began, pace.costsMs[0]];
     for (const topic of pace.topics.values())
       topic.pauseMs = query.state.data === before ? Math.min(topic.pauseMs * 2, PAUSE_MAX_MS) : THROTTLE_MS;
   }, dueAt - Date.now());
@@ -97,7 +105,8 @@ function hearWritten(topics: string[]): void {
       const last = pace.topics.get(topic);
       const pauseMs = last && Date.now() - last.at < CALM_MS ? last.pauseMs : THROTTLE_MS;
       pace.topics.set(topic, { at: Date.now(), pauseMs });
-      schedule(query, Math.max(pauseMs, throttleMs, Math.min(pace.costMs * PAUSE_PER_COST, PAUSE_MAX_MS)));
+      const restMs = Math.min(Math.min(...pace.costsMs) * PAUSE_PER_COST, PAUSE_MAX_MS);
+      schedule(query, Math.max(pauseMs, throttleMs, restMs));
     }
   }
 }
@@ -113,7 +122,15 @@ function hearChanges(changes: Change[]): void {
     if (changes.some((change) => concerns(change, read))) schedule(query, read.throttleMs ?? THROTTLE_MS);
 }
 
-function hearWrite(write: Route): void {
+function hearWrite(write: Route, answer: Promise<unknown>): void {
+  // A refused write counts too: what the screen shows may be the reason.
+  const refresh = (): void => refreshAfter(write);
+  const hold = Promise.race([answer.then(refresh, refresh), new Promise((over) => setTimeout(over, HOLD_MAX_MS))]);
+  unanswered.set(hold, write);
+  void hold.then(() => unanswered.delete(hold));
+}
+
+function refreshAfter(write: Route): void {
   const reads = followed().filter(([, { route }]) => affects(write, route));
   refreshing = Promise.all(
     reads.map(async ([query]) => {

@@ -5,6 +5,7 @@ import { type ReactElement, useEffect, useState } from "react";
 
 import { useDesk, useText } from "./context";
 import { draftsOf } from "./drafts";
+import { refreshed } from "./freshness";
 import { Cancelled } from "./refused";
 
 type Choice = "save" | "review" | "discard" | "cancel";
@@ -24,6 +25,8 @@ export function UnsavedPrompt(): ReactElement | undefined {
     api.settle = async (path, savedForm) => {
       // Saving a form depends on no other form.
       if (savedForm !== undefined) return;
+      // A form that was just saved keeps its draft until the page has read the result.
+      if (drafts.about(path).length > 0) await refreshed();
       for (const [name, { hash }] of drafts.about(path)) {
         const canSave = drafts.savers.has(name);
         const choice = await new Promise<Choice>((choose) => setQuestion({ canSave, choose }));

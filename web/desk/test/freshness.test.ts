@@ -40,7 +40,7 @@ test.each([
   await vi.advanceTimersByTimeAsync(0);
 
   let answer = (): void => undefined;
-  api.onWrite("POST /conversations/{number}", new Promise<void>((resolve) => (answer = resolve)));
+  api.onWrite("POST /conversations/{conversation}", new Promise<void>((resolve) => (answer = resolve)));
   written.set(["conversation"]);
   await vi.advanceTimersByTimeAsync(1_500);
   expect(reads).toBe(1);

@@ -41,6 +41,8 @@ async function update() {
 // `update` reports a failure.
 input.addEventListener("focus", () => load().catch(() => undefined));
 input.addEventListener("input", update);
+// Somebody may have typed before this script arrived.
+void update();
 input.addEventListener("keydown", ({ key, isComposing }) => {
   if (key === "Enter" && !isComposing && !results.hidden) list.querySelector("a")?.click();
 });

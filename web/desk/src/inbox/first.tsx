@@ -3,6 +3,7 @@
 import { Button, Input, Radio } from "antd";
 import type { CustomerView, Http } from "tandem-client";
 
+import { rememberPath } from "../address";
 import { useDesk, useText } from "../context";
 import { FormNotice, useForm } from "../form";
 import { useNames } from "../names";
@@ -48,7 +49,9 @@ export function First({ setup, channels, from, offered, customer }: Props) {
     const place = unfilled(text, setup.templates);
     if (place) throw new Error(t("inboxUnfilled", { place }));
     const json: Http.NewConversation = { channel: channel.id, to: begun.to.trim(), text: text.trim(), who, ...(isMail ? { subject, files, markdown, cc: parseAddresses(copies.cc), bcc: parseAddresses(copies.bcc) } : {}) };
-    show((await call("POST /conversations", { json })).number);
+    const isStillHere = rememberPath();
+    const { number } = await call("POST /conversations", { json });
+    if (isStillHere()) show(number);
   });
   return (
     <Sheet title={who.name ? `${t("inboxNew")}${t("colon")}${who.name}` : t("inboxNew")} data-testid="first">

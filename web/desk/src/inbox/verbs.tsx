@@ -4,7 +4,7 @@ import { App, Button, Dropdown, Input, InputNumber, Select } from "antd";
 import { useState } from "react";
 import type { Http } from "tandem-client";
 
-import { linkTo } from "../address";
+import { linkTo, rememberPath } from "../address";
 import { useModule } from "../branding";
 import { useColleagues } from "../colleagues";
 import { useDesk, useText } from "../context";
@@ -44,6 +44,7 @@ export function Verbs({ detail, seen, mayAct }: { detail: Http.ConversationDetai
   const isGoing = mayAct && !isClosed;
   const mayChange = mayAct && it.address !== ERASED;
 
+  const isStillHere = rememberPath();
   const send = (sent: Act) => run(async (call) => {
     try {
       await act(call, it.number, sent);
@@ -51,6 +52,7 @@ export function Verbs({ detail, seen, mayAct }: { detail: Http.ConversationDetai
       throw sent.verb === "close" && isUnseen(error) ? new Error(t("inboxWroteAgain")) : error;
     }
     if (sent === form) setForm(undefined);
+    if (!isStillHere()) return;
     // An agent may not be allowed to read it in another queue.
     if (sent.verb === "merge" || (sent.verb === "move" && roleIn(person, "conversations") === "agent")) show(sent.into ?? undefined);
   });
@@ -65,7 +67,7 @@ export function Verbs({ detail, seen, mayAct }: { detail: Http.ConversationDetai
       await call("DELETE /conversations/{conversation}", { path: { conversation: it.number } }, { timeoutMs: DELETE_WITHIN_MS });
       void message.success(t("inboxDeleted", { number: it.number }));
       // Without the search, whose index finds the deleted words for another second.
-      location.hash = "#/inbox";
+      if (isStillHere()) location.hash = "#/inbox";
     }),
   });
   const menu = [

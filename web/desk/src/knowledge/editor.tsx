@@ -7,6 +7,7 @@ import { App, AutoComplete, Button, Input, Select, Spin } from "antd";
 import { useEffect, useRef, useState } from "react";
 import type { Http } from "tandem-client";
 
+import { rememberPath } from "../address";
 import type { Api } from "../api";
 import { useDesk, useText } from "../context";
 import { FormNotice, useForm } from "../form";
@@ -113,13 +114,14 @@ function Writing({ name, begun, article, libraries }: { name: string; begun: Htt
     box.current?.insert(body);
   });
   async function save(handsIn: boolean) {
+    const isStillHere = rememberPath();
     let saved: Http.KnowledgeResult | undefined;
     await form.submit(async (json, call) => {
       saved = await store(json, call);
       // It is saved: if this fails, its page has the button.
       if (handsIn) await call("POST /articles/{article}", { path: { article: saved.number }, json: { verb: "submit", version: saved.version } }).catch(() => undefined);
     });
-    if (saved) show(`${saved.number}/work`);
+    if (saved && isStillHere()) show(`${saved.number}/work`);
   }
   function cancel() {
     const leave = () => (form.discard(), void show(number && `${number}/work`));

@@ -4,6 +4,7 @@ import { Button, Checkbox, Input, InputNumber, Select } from "antd";
 import { useState, type ReactNode } from "react";
 import type { Http } from "tandem-client";
 
+import { rememberPath } from "../address";
 import { useText } from "../context";
 import { FormNotice, useForm } from "../form";
 import { refreshed } from "../freshness";
@@ -58,18 +59,19 @@ function Editor<T extends { title: string }>({ tab, shown, kept, blank, thing, f
   const form = useForm({ name: `learning.${tab}.${shown}`, saved: kept?.it ?? blank });
   const { value: it, change } = form;
   const [isOpen, setOpen] = useState(form.isDirty);
+  const isStillHere = rememberPath();
   const send = () => form.submit(async (it, call) => {
     const { number } = await call("POST /learning", { json: { do: "save", number: kept?.number ?? null, version: kept?.version ?? null, thing: thing(it) } });
     await refreshed();
     setOpen(false);
-    show(tab, number);
+    if (isStillHere()) show(tab, number);
   });
   if (kept && !isOpen) {
     return (
       <section className="sheet head learning-title">
         <h2>{kept.it.title}</h2>
         <Button onClick={() => setOpen(true)}>{t("change")}</Button>
-        <Sure label={t("remove")} asks={t("learnRemoveSure", { title: kept.it.title })} does={() => form.submit((_, call) => call("POST /learning", { json: { do: "remove", number: kept.number } }).then(() => show(tab)))} />
+        <Sure label={t("remove")} asks={t("learnRemoveSure", { title: kept.it.title })} does={() => form.submit((_, call) => call("POST /learning", { json: { do: "remove", number: kept.number } }).then(() => isStillHere() && show(tab)))} />
         <FormNotice form={form} />
       </section>
     );

@@ -3,7 +3,7 @@
 import { Button, Spin } from "antd";
 import { type ReactElement, type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
-import { linkTo } from "../../address";
+import { linkTo, rememberPath } from "../../address";
 import { useText } from "../../context";
 import { Wrong } from "../../orders/parts";
 import { Sheet, When } from "../../parts";
@@ -24,8 +24,10 @@ export function LeadPage({ campaign, number }: { campaign: Campaign; number: num
   const path = { campaign: campaign.number, lead: number };
   const { answer, error } = useRead("GET /campaigns/{campaign}/leads/{lead}", { path });
   const all = `${linkTo.campaign(campaign.number)}/leads`;
+  const isStillHere = rememberPath();
 
   function onDone({ action, to }: Http.LeadChange): void {
+    if (!isStillHere()) return;
     if (to) location.replace(`${linkTo.campaign(to.campaign)}/leads/${number}`);
     else if (action === "remove") location.replace(all);
   }
