@@ -1,10 +1,10 @@
 //! A disk without room: a file of no use takes all but a few megabytes, and is removed again.
 
 use std::fs;
-use std::io::Write as _;
 use std::path::PathBuf;
 
 use anyhow::{Context as _, bail};
+use rustix::fs::{FallocateFlags, fallocate};
 
 use super::super::cluster::Cluster;
 
@@ -15,19 +15,15 @@ const LEFT_MB: u64 = 32;
 /// The largest disk that is filled. A larger one is not the drill's own.
 const DISK_MB_MAX: u64 = 1_024;
 
-const PIECE: usize = 1 << 20;
-
 pub(super) fn strike(cluster: &Cluster, node: usize) -> anyhow::Result<()> {
-    let mut file = fs::File::create(ballast(cluster, node))?;
+    let file = fs::File::create(ballast(cluster, node))?;
     let room = free_mb(cluster, node)?;
     if room > DISK_MB_MAX {
         bail!("{room} MB are free: it is no small disk");
     }
-    let piece = vec![1; PIECE];
-    for _ in LEFT_MB..room {
-        file.write_all(&piece).context("the disk cannot be filled")?;
-    }
-    Ok(())
+    // Writing it would take a part of the time in which the node must notice.
+    let bytes = room.saturating_sub(LEFT_MB) << 20;
+    fallocate(file, FallocateFlags::empty(), 0, bytes).context("the disk cannot be filled")
 }
 
 pub(super) fn undo(cluster: &Cluster, node: usize) -> anyhow::Result<()> {

@@ -9,13 +9,17 @@ use super::{Claim, when};
 /// A node looks once a second, and a try lasts a moment.
 const NOTICED_WITHIN: Duration = Duration::from_secs(2);
 
+/// A try that begins this shortly before there is room again may reach the node after that.
+const UNDER_WAY: Duration = Duration::from_millis(500);
+
 const REFUSED: u16 = 503;
 
 pub(super) fn claims(evidence: &Evidence) -> [Claim; 3] {
     let (times, node) = (evidence.times, evidence.fault_at);
     let here = |tried: &&Try| tried.node == node;
-    let is_full =
-        |tried: &&Try| tried.begun >= times.fault + NOTICED_WITHIN && tried.begun < times.undone;
+    let is_full = |tried: &&Try| {
+        tried.begun >= times.fault + NOTICED_WITHIN && tried.begun + UNDER_WAY < times.undone
+    };
     // The last ones may still be under way when the farewells come.
     let is_empty =
         |tried: &&Try| tried.begun >= times.undone + NOTICED_WITHIN && tried.begun < times.release;
