@@ -72,26 +72,79 @@ fn clear_pages(db: &Connection, first: u32) -> rusqlite::Result<PurgeStep> {
     let count: u32 = db.query_row("PRAGMA page_count", [], |row| row.get(0))?;
     let pages = first..first.saturating_add(PAGES_READ).min(count + 1);
     let free = free_pages(db, &pages, count)?;
-    for number in pages.clone() {
-        let mut page = read(db, number)?;
-        let unused = match free.get(&number) {
-            Some(&used) => std::iter::once(used..page.len()).collect(),
-            None => {
-                unused_in_tree(&page, if number == 1 { 100 } else { 0 }, count).unwrap_or_default()
+    let (mut number, mut pages_read) = (first, 0);
+    while number < pages.end && pages_read < PAGES_READ as usize {
+        let (page, header) = (read(db, number)?, if number == 1 { 100 } else { 0 });
+        if let Some(&used) = free.get(&number) {
+            clear(db, number, page, Some(used..usize::MAX))?;
+        } else if let Some(unused) = unused_in_tree(&page, header, count) {
+            for overflow in overflows(&page, header) {
+                pages_read += clear_after(db, overflow, page.len(), count)?;
             }
-        };
-        let mut is_changed = false;
-        for range in unused {
-            let bytes = page.get_mut(range).unwrap_or_default();
-            is_changed |= bytes.iter().any(|byte| *byte != 0);
-            bytes.fill(0);
+            clear(db, number, page, unused)?;
         }
-        if is_changed {
-            db.prepare_cached("UPDATE sqlite_dbpage SET data = ?2 WHERE pgno = ?1")?
-                .execute((number, page))?;
-        }
+        (number, pages_read) = (number + 1, pages_read + 1);
     }
-    Ok(if pages.end > count { PurgeStep::Checkpoint } else { PurgeStep::Pages(pages.end) })
+    Ok(if number > count { PurgeStep::Checkpoint } else { PurgeStep::Pages(number) })
+}
+
+fn clear(
+    db: &Connection,
+    number: u32,
+    mut page: Vec<u8>,
+    unused: impl IntoIterator<Item = Range<usize>>,
+) -> rusqlite::Result<()> {
+    let (size, mut is_changed) = (page.len(), false);
+    for range in unused {
+        let bytes = page.get_mut(range.start..range.end.min(size)).unwrap_or_default();
+        is_changed |= bytes.iter().any(|byte| *byte != 0);
+        bytes.fill(0);
+    }
+    if is_changed {
+        db.prepare_cached("UPDATE sqlite_dbpage SET data = ?2 WHERE pgno = ?1")?
+            .execute((number, page))?;
+    }
+    Ok(())
+}
+
+/// The part of a row that is not in its cell, but in a chain of pages (file format, section 1.7).
+#[derive(Clone, Copy)]
+struct Overflow {
+    first_page: u32,
+    bytes: usize,
+}
+
+/// Clears the rest of the chain's last page, and returns how many pages it has read. A damaged chain is left alone.
+fn clear_after(
+    db: &Connection,
+    overflow: Overflow,
+    page_size: usize,
+    count: u32,
+) -> rusqlite::Result<usize> {
+    let (full_pages, rest) = (overflow.bytes / (page_size - 4), overflow.bytes % (page_size - 4));
+    let (mut number, mut pages_read) = (overflow.first_page, 0);
+    while rest > 0 && (2..=count).contains(&number) && pages_read <= full_pages.min(count as usize)
+    {
+        let page = read(db, number)?;
+        let next = u32::from_be_bytes([page[0], page[1], page[2], page[3]]);
+        if pages_read == full_pages && next == 0 {
+            clear(db, number, page, Some(4 + rest..page_size))?;
+        }
+        (number, pages_read) = (next, pages_read + 1);
+    }
+    Ok(pages_read)
+}
+
+/// Those of the cells of a B-tree page.
+fn overflows(page: &[u8], header: usize) -> impl Iterator<Item = Overflow> {
+    let kind = page[header];
+    let cells = u16::from_be_bytes([page[header + 3], page[header + 4]]);
+    let pointers = page[header + if kind < 8 { 12 } else { 8 }..].as_chunks().0.iter();
+    pointers.take(cells.into()).filter_map(move |pointer| {
+        let (cell, bytes) = cell(page, kind, u16::from_be_bytes(*pointer).into())?;
+        let first_page = u32::from_be_bytes(*page.get(cell)?.last_chunk()?);
+        (bytes > 0).then_some(Overflow { first_page, bytes })
+    })
 }
 
 fn read(db: &Connection, page: u32) -> rusqlite::Result<Vec<u8>> {
@@ -152,7 +205,7 @@ fn unused_in_tree(page: &[u8], header: usize, count: u32) -> Option<Vec<Range<us
     if header == 0 && u32::from_be_bytes(*page.first_chunk()?) <= count {
         let mut used = blocks.clone();
         for pointer in pointers.clone().step_by(2) {
-            used.push(cell(page, number(pointer)?)?);
+            used.push(cell(page, page[0], number(pointer)?)?.0);
         }
         used.sort_unstable_by_key(|bytes| bytes.start);
         let (mut fragments, mut end) = (0, content);
@@ -169,9 +222,9 @@ fn unused_in_tree(page: &[u8], header: usize, count: u32) -> Option<Vec<Range<us
     Some(blocks.into_iter().map(|block| block.start + 4..block.end).chain([unallocated]).collect())
 }
 
-/// The bytes of the cell that begins here, on a B-tree page other than the first (file format, section 1.6).
-fn cell(page: &[u8], start: usize) -> Option<Range<usize>> {
-    let (size, is_interior, is_table) = (page.len(), page[0] < 8, page[0] % 2 == 1);
+/// The bytes of the cell that begins here on a B-tree page of this kind, and how many more overflow (file format, section 1.6).
+fn cell(page: &[u8], kind: u8, start: usize) -> Option<(Range<usize>, usize)> {
+    let (size, is_interior, is_table) = (page.len(), kind < 8, kind % 2 == 1);
     let varint = |at: &mut usize| {
         let bytes = page.get(*at..)?;
         let length = 1 + bytes.iter().take(8).take_while(|byte| **byte >= 0x80).count();
@@ -186,13 +239,12 @@ fn cell(page: &[u8], start: usize) -> Option<Range<usize>> {
     }
     let most = if is_table { size - 35 } else { (size - 12) * 64 / 255 - 23 };
     let least = (size - 12) * 32 / 255 - 23;
-    at += if payload <= most {
-        payload
-    } else {
-        let local = least + (payload - least) % (size - 4);
-        4 + if local <= most { local } else { least }
-    };
-    Some(start..at.max(start + 4))
+    if payload <= most {
+        return Some((start..(at + payload).max(start + 4), 0));
+    }
+    let local = least + (payload - least) % (size - 4);
+    let local = if local <= most { local } else { least };
+    Some((start..at + local + 4, payload - local))
 }
 
 #[cfg(test)]
@@ -228,7 +280,16 @@ mod tests {
                 replace(hex(zeroblob(i % 900)), '00', iif(i % 20, 'bob  ', 'zelda')) FROM n;
             INSERT INTO words (rowid, name) SELECT number, name FROM rows;
             DELETE FROM words WHERE rowid IN (SELECT number FROM rows WHERE name LIKE 'zelda%');
-            DELETE FROM rows WHERE name LIKE 'zelda%' OR number > 8000;";
+            DELETE FROM rows WHERE name LIKE 'zelda%' OR number > 8000;
+
+            -- A page that is freed and used again in one transaction keeps its old end.
+            BEGIN;
+            INSERT INTO rows VALUES (20000, 'zelda', replace(hex(zeroblob(90000)), '00', 'zelda'));
+            DELETE FROM rows WHERE number = 20000;
+            WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 60)
+            INSERT INTO rows SELECT 20000 + i, replace(hex(zeroblob(400)), '00', 'bob'),
+                replace(hex(zeroblob(950 + i + i % 2 * 1400)), '00', 'bob') FROM n;
+            COMMIT;";
         records.connection.execute_batch(fill).unwrap();
         let has_trace = || {
             std::fs::read_dir(folder.path()).unwrap().any(|file| {

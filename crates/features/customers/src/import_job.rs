@@ -111,7 +111,7 @@ impl Job for CustomerImport {
         if moved == limit {
             return Ok(Next::Continue);
         }
-        pending::finish_published(tx)?;
+        pending::finish(tx)?;
         Ok(Next::Done(cursor.counts.clone()))
     }
 

@@ -174,16 +174,6 @@ pub(crate) fn finish(tx: &Transaction<'_>) -> rusqlite::Result<()> {
     tx.run("DELETE FROM customer_import", [])
 }
 
-/// The same for an import whose customers are all in place. Overwriting its index would write all of that in one command, and
-/// hide nothing: `customer_words` has the same words, and the purge after an erasure clears free pages.
-pub(crate) fn finish_published(tx: &Transaction<'_>) -> rusqlite::Result<()> {
-    let before: i64 = tx.db.pragma_query_value(None, "secure_delete", |row| row.get(0))?;
-    tx.db.pragma_update(None, "secure_delete", "FAST")?;
-    let finished = finish(tx);
-    tx.db.pragma_update(None, "secure_delete", before)?;
-    finished
-}
-
 /// Moves the published customers into place that an edit of this id and account depends on.
 pub(crate) fn before_edit(
     tx: &Transaction<'_>,
