@@ -209,6 +209,10 @@ fn tag(condition: &Condition) -> Option<(&'static str, String)> {
         Condition::Agent(name) => Some(("agent", name.clone())),
         Condition::Disposition(name) => Some(("disposition", name.clone())),
         Condition::Queue(name) => Some(("queue", name.clone())),
+        // What an agent may see.
+        Condition::Of(only) if only.queues.is_empty() && only.agents.len() == 1 => {
+            only.agents.first().map(|name| ("agent", name.clone()))
+        }
         _ => None,
     }
 }

@@ -214,6 +214,10 @@ fn finds(from: &Connection, records: &[Record]) {
             agents: [text("ana")].into(),
             team_queues: BTreeSet::new(),
         }),
+        Condition::Of(tandem_protocol::scope::Supervised {
+            agents: [text("ana")].into(),
+            ..Default::default()
+        }),
         Condition::Number(text("01*")),
         Condition::Number(text("0110%*")),
         Condition::Number(text("0_*")),
