@@ -102,8 +102,9 @@ fn new_ids_rise_in_the_order_of_the_file_and_given_ones_stay() {
     assert_eq!(made, [(1, "Alicia"), (3, "Bob"), (5, "Carol"), (7, "Dan"), (9, "Eve")]);
 }
 
+/// A free page with words could become the end of another row while a purge runs, which would then miss it.
 #[test]
-fn the_end_of_an_import_does_not_write_its_whole_index() {
+fn the_end_of_an_import_overwrites_its_index() {
     let mut node = Node::with_alice();
     node.appends(&Record::Agreed { version: 6 });
     let id = node.imports();
@@ -121,7 +122,7 @@ fn the_end_of_an_import_does_not_write_its_whole_index() {
     assert_eq!((node.job(id).state, node.leftovers()), (JobState::Done, 0));
     let (written, freed) =
         (number(&node, "PRAGMA wal_checkpoint", 1), number(&node, "PRAGMA freelist_count", 0));
-    assert!(freed > 400 && written < 100, "{written} pages written, {freed} freed");
+    assert!(freed > 400 && written >= freed, "{written} pages written, {freed} freed");
 }
 
 #[test]
