@@ -198,7 +198,7 @@ pub fn voice(home: &Path, hertz: f64) -> PathBuf {
 /// Waits until the tone is, or is not, in what a phone keeps of its call: samples of 16 bits, 8,000 a second.
 pub fn until_heard(phone: &Path, heard: impl Fn() -> Vec<u8>, hertz: f64, is_there: bool) {
     let mut since = heard().len();
-    let begun = Instant::now();
+    let (begun, mut reports) = (Instant::now(), 0);
     let what = format!("{} hears {hertz} Hz: {is_there}", phone.display());
     wait_until(&what, A_MINUTE, || {
         let heard = heard();
@@ -210,7 +210,15 @@ pub fn until_heard(phone: &Path, heard: impl Fn() -> Vec<u8>, hertz: f64, is_the
         let lately = &heard[(heard.len() - LATELY_BYTES) & !1..];
         let samples = lately.as_chunks::<2>().0.iter();
         let samples = samples.map(|two| f64::from(i16::from_le_bytes([two[0], two[1]])));
-        (share(&samples.collect::<Vec<_>>(), hertz) > HEARD_SHARE) == is_there
+        let samples: Vec<_> = samples.collect();
+        // A failure then tells silence from another sound, and both from a file that no longer grows.
+        if begun.elapsed().as_secs() > 5 + reports {
+            reports += 1;
+            let peak = samples.iter().copied().fold(0.0, f64::max);
+            let crossings = samples.windows(2).filter(|two| two[0] * two[1] < 0.0).count();
+            eprintln!("{} bytes, lately about {crossings} Hz with a peak of {peak}", heard.len());
+        }
+        (share(&samples, hertz) > HEARD_SHARE) == is_there
     });
 }
 
