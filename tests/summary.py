@@ -32,8 +32,8 @@ def alone(stage: str, case: ElementTree.Element) -> str:
     'tests/run browser e2e/chat.test.ts  # a visitor writes'
     """
     group, name = case.attrib["classname"], case.attrib["name"]
-    if stage == "rust":
-        return shlex.join(["tests/run", stage, "-E", f"binary_id(={group}) & test(={name})"])
+    if stage in {"rust", "computing"}:
+        return shlex.join(["tests/run", "rust", "-E", f"binary_id(={group}) & test(={name})"])
     return f"tests/run {stage} e2e/{group}  # {name}"
 
 

@@ -329,7 +329,9 @@ fn an_agent_of_the_queue_deals_with_a_message_and_every_desk_is_told() {
 /// Leaves one more message than version 6 keeps. Returns those that wait, and whether the first is among them.
 fn overfills(mut script: Script) -> (usize, bool) {
     let mut first = None;
-    for _ in 0..=MESSAGES_OF_QUEUE_MAX {
+    for left in (0..=MESSAGES_OF_QUEUE_MAX).rev() {
+        // The states in between differ only in their length.
+        script.skips_formats = left > 1;
         script.now = script.now.plus_ms(1_000);
         let call = script.dials("voicemail");
         speaks(&mut script, call);

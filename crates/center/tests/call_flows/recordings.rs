@@ -143,8 +143,9 @@ fn lists_of_recordings_have_bounds() {
     for n in 0..HOLDS_MAX {
         script.index += 1;
         let command = Command::Recordings(Box::new(hold(n)));
-        script.center.apply(script.index, script.now, command).expect("there is room");
+        script.center.apply_alike(script.index, script.now, command).expect("there is room");
     }
+    script.center.check_invariants().unwrap();
     let more = script.does(None, hold(HOLDS_MAX).what);
     assert!(matches!(more, Err(Rejected::TooLarge { max: HOLDS_MAX, .. })));
 }
