@@ -322,12 +322,12 @@ impl Call {
         if others.peek().is_none() { Hears::Music } else { Hears::these(others) }
     }
 
-    /// The legs whose voices are not recorded: who is muted, and a supervisor who does not speak to
-    /// all.
+    /// The legs whose voices are not recorded, because their owners know that the others do not hear
+    /// them: who is muted or holds, and a supervisor who does not speak to all.
     pub(crate) fn off_the_record(&self) -> BTreeSet<LegNumber> {
         let supervision = self.supervised().filter(|one| one.mode != SupervisionMode::Barge);
-        let muted = self.legs.iter().filter(|(_, leg)| leg.muted).map(|(number, _)| *number);
-        muted.chain(supervision.map(|supervision| supervision.leg)).collect()
+        let unheard = self.legs.iter().filter(|(_, leg)| leg.muted || leg.holds());
+        unheard.map(|(number, _)| *number).chain(supervision.map(|one| one.leg)).collect()
     }
 
     /// What a leg hears while the call is supervised.

@@ -101,7 +101,7 @@ fn queued_and_ringing_at_the_phone() {
 }
 
 #[test]
-fn recorded_through_a_hold_until_the_end() {
+fn recorded_until_the_end_but_not_the_one_who_holds() {
     let mut script = Script::new();
     let call = script.talks_with("ana");
     let record = Some(RecordingId(call.to_string().into()));
@@ -110,7 +110,9 @@ fn recorded_through_a_hold_until_the_end() {
     assert_eq!(all(&script, call), Wants { record: record.clone(), ..talking });
     script.holds("ana", call).unwrap();
     let held = wants(legs(), [(0, Hears::Music), (1, Hears::Nothing)]);
-    assert_eq!(all(&script, call), Wants { record, ..held });
+    assert_eq!(all(&script, call), Wants { record, off_record: [leg(1)].into(), ..held });
+    script.retrieves("ana", call).unwrap();
+    assert_eq!(all(&script, call).off_record, BTreeSet::new());
     script.hangs_up("ana", call).unwrap();
     let over = [
         (0, LegWant::Gone { cause: Cause::PeerGone }),
