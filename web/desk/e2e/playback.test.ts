@@ -67,3 +67,15 @@ test("a long recording plays from ranges, also after its ticket was refused, and
   const { items } = await archive.ask<{ items: Http.AccessView[] }>(`access?recording=${RECORDING}`);
   expect(items.filter(({ detail }) => detail !== "transcript")).toMatchObject([{ action: "listen", detail: "player" }]);
 });
+
+test("a download is logged as one", async () => {
+  const page = await signsIn(await chromium.newContext(), SERVER, "admin");
+  await page.goto(`http://${SERVER}/#/messages?recording=${RECORDING}`);
+  await page.getByRole("button", { name: "Play recording" }).click();
+  await expect(page.getByTestId("wave").locator("audio")).toHaveAttribute("controlslist", "nodownload");
+  const saved = page.waitForEvent("download");
+  await page.getByRole("button", { name: "Download recording" }).click();
+  expect((await saved).suggestedFilename()).toBe(`${RECORDING}.wav`);
+  const { items } = await archive.ask<{ items: Http.AccessView[] }>(`access?recording=${RECORDING}`);
+  expect(items.filter(({ action }) => action === "download")).toMatchObject([{ detail: "wav" }]);
+});

@@ -4,7 +4,8 @@
 import { theme } from "antd";
 import { type MouseEvent, type ReactElement, useEffect, useRef, useState } from "react";
 
-import { useText } from "../context";
+import { useDesk, useText } from "../context";
+import { ExportButton } from "../export-button";
 import { useRead } from "../read";
 
 const SIDE_HEIGHT = 46;
@@ -42,6 +43,7 @@ function resume(player: HTMLAudioElement | null, { seconds, plays }: Wanted): vo
 }
 
 export default function Player({ id, source, start, onTime, onFailure }: Props): ReactElement {
+  const { api } = useDesk();
   const { t } = useText();
   const audio = useRef<HTMLAudioElement>(null);
   const [share, setShare] = useState(0);
@@ -79,21 +81,31 @@ export default function Player({ id, source, start, onTime, onFailure }: Props):
   }
 
   return (
-    <div data-testid="wave">
-      <Waveform id={id} share={share} onSeek={seek} />
-      {/* biome-ignore lint/a11y/useMediaCaption: The transcript is below it. */}
-      <audio
-        ref={audio}
-        controls
-        preload="auto"
-        aria-label={t("callRecording")}
-        style={{ width: "100%" }}
-        onLoadedMetadata={() => resume(audio.current, wanted.current)}
-        onTimeUpdate={follow}
-        onSeeking={follow}
-        onPlay={follow}
-        onPause={follow}
-        onError={onFailure}
+    <div>
+      <div data-testid="wave">
+        <Waveform id={id} share={share} onSeek={seek} />
+        {/* biome-ignore lint/a11y/useMediaCaption: The transcript is below it. */}
+        <audio
+          ref={audio}
+          controls
+          // The access log could not tell this download from listening.
+          controlsList="nodownload"
+          preload="auto"
+          aria-label={t("callRecording")}
+          style={{ width: "100%" }}
+          onLoadedMetadata={() => resume(audio.current, wanted.current)}
+          onTimeUpdate={follow}
+          onSeeking={follow}
+          onPlay={follow}
+          onPause={follow}
+          onError={onFailure}
+        />
+      </div>
+      <ExportButton
+        name={id}
+        formats={["wav"]}
+        label={t("downloadRecording")}
+        file={() => api.download("GET /recordings/{id}", { path: { id }, query: { download: true } })}
       />
     </div>
   );

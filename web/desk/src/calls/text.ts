@@ -31,6 +31,7 @@ export const calls = {
   callDuration: ["Duration", "时长"],
   callRecording: ["Recording", "录音"],
   recordingFailed: ["The recording could not be played. Try again.", "无法播放录音，请重试。"],
+  downloadRecording: ["Download recording", "下载录音"],
   playRecording: ["Play recording", "播放录音"],
   callLive: ["This call is in progress. Its details appear when it ends.", "通话进行中，结束后显示详情。"],
   callMissing: ["Call not found", "没有找到此通话"],
