@@ -116,13 +116,13 @@ fn search(connection: &Connection, query: &CdrQuery, more: &str) -> rusqlite::Re
     // One after the other, until there are enough. Then those that no index has, from the latest on.
     let mut one = connection.prepare_cached(&text("", &format!("AND cdr.call = ?{own}")))?;
     let by_arrival = search_plan::by_arrival(connection, query, more == HAS_RECORDING)?;
-    let (index, part) = (by_arrival.index, by_arrival.part);
+    let (index, part) = (by_arrival.index, &by_arrival.part);
     let rest =
         format!("AND {part} AND arrived_ms < ?{own} ORDER BY arrived_ms DESC, cdr.call DESC");
     let mut rest = connection.prepare_cached(&text(&format!("INDEXED BY {index}"), &rest))?;
-    let mut tagged = connection.prepare_cached(search_plan::TAGGED)?;
+    let mut tagged = connection.prepare_cached(&by_arrival.tagged())?;
     let (calls, before): (Box<dyn Iterator<Item = _>>, i64) =
-        match search_plan::choose(connection, query, by_arrival)? {
+        match search_plan::choose(connection, query, &by_arrival)? {
             SearchPlan::All => (Box::new(std::iter::empty()), i64::MAX),
             SearchPlan::Calls(calls) => (Box::new(calls.into_iter().map(Ok)), 0),
             SearchPlan::Tagged(values, before) => {

@@ -16,11 +16,8 @@ use super::query::CdrQuery;
 /// Calls of a number that are sorted at most. Who has more is soon found among all calls.
 const SORTED_MAX: usize = 10_000;
 
-/// Calls that [`TAGGED`] lists: one value of something that is asked for, and perhaps a second.
-pub(super) const TAGGED: &str = "SELECT call FROM call_by WHERE what = ?1 AND name = ?2
-     AND arrived_ms >= ?3 AND arrived_ms <= ?4 AND (?5 IS NULL OR EXISTS (SELECT 1 FROM call_by AS other
-       WHERE (other.what, other.name, other.arrived_ms, other.call) = (?5, ?6, call_by.arrived_ms, call_by.call)))
-     ORDER BY arrived_ms DESC, call DESC";
+/// The index that has every call.
+const ALL: &str = "cdr_by_arrival";
 
 /// Calls from numbers in a range, and those to them.
 pub(super) const NUMBERED: [&str; 2] = [
@@ -37,7 +34,7 @@ pub(super) enum SearchPlan {
     All,
     /// These, in their order.
     Calls(Vec<String>),
-    /// What [`TAGGED`] lists with these values, and those that arrived before then.
+    /// What [`ByArrival::tagged`] lists with these values, and those that arrived before then.
     Tagged([Value; 6], i64),
 }
 
@@ -65,7 +62,7 @@ pub(super) fn known_calls(
 pub(super) fn choose(
     of: &Connection,
     query: &CdrQuery,
-    rest: ByArrival,
+    rest: &ByArrival,
 ) -> rusqlite::Result<SearchPlan> {
     if let Some(calls) = known_calls(of, query, NUMBERED)? {
         return Ok(SearchPlan::Calls(calls));
@@ -120,12 +117,28 @@ fn few_calls(of: &Connection, condition: &Condition) -> rusqlite::Result<Option<
 }
 
 /// An index that has all calls of a query by their arrival.
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 pub(super) struct ByArrival {
     pub(super) index: &'static str,
     /// The condition under which SQLite uses it.
-    pub(super) part: &'static str,
+    pub(super) part: String,
     is_short: bool,
+}
+
+impl ByArrival {
+    /// The query for the calls with one value of something that is asked for, and perhaps a second. It asks this index about each,
+    /// which is several times quicker than reading the call.
+    pub(super) fn tagged(&self) -> String {
+        let Self { index, part, .. } = self;
+        format!(
+            "SELECT call FROM call_by WHERE what = ?1 AND name = ?2 AND arrived_ms >= ?3 AND arrived_ms <= ?4
+             AND (?5 IS NULL OR EXISTS (SELECT 1 FROM call_by AS other
+               WHERE (other.what, other.name, other.arrived_ms, other.call) = (?5, ?6, call_by.arrived_ms, call_by.call)))
+             AND iif({is_all}, 1, EXISTS (SELECT 1 FROM cdr INDEXED BY {index} WHERE {part} AND cdr.arrived_ms = call_by.arrived_ms))
+             ORDER BY arrived_ms DESC, call DESC",
+            is_all = *index == ALL,
+        )
+    }
 }
 
 /// The first such index that has few calls for the query, or else the first.
@@ -145,17 +158,17 @@ pub(super) fn by_arrival(
     let outcome = query.result.or(outcome).filter(|result| *result != CallResult::Answered);
     let indexes = [
         outcome.map(|result| {
-            ("cdr_unanswered", "outcome <> 'answered'", format!("outcome = '{}'", result.name()))
+            ("cdr_unanswered", format!("outcome <> 'answered' AND outcome = '{}'", result.name()))
         }),
         all.contains(&&Condition::Transferred(true))
-            .then(|| ("cdr_transferred", "transfers > 0", "1".into())),
+            .then(|| ("cdr_transferred", "transfers > 0".into())),
         (are_recorded || all.contains(&&Condition::Recorded(true)))
-            .then(|| ("cdr_recorded", "cdr.recording IS NOT NULL", "1".into())),
+            .then(|| ("cdr_recorded", "cdr.recording IS NOT NULL".into())),
     ];
     let mut first = None;
-    for (index, part, value) in indexes.into_iter().flatten() {
+    for (index, part) in indexes.into_iter().flatten() {
         let text = format!(
-            "SELECT 1 FROM cdr INDEXED BY {index} WHERE {part} AND {value} AND arrived_ms BETWEEN ?1 AND ?2"
+            "SELECT 1 FROM cdr INDEXED BY {index} WHERE {part} AND arrived_ms BETWEEN ?1 AND ?2"
         );
         let is_short = few::<u8>(of, &text, between(query, &all))?.is_some();
         let found = ByArrival { index, part, is_short };
@@ -164,7 +177,7 @@ pub(super) fn by_arrival(
         }
         first.get_or_insert(found);
     }
-    Ok(first.unwrap_or(ByArrival { index: "cdr_by_arrival", part: "1", is_short: false }))
+    Ok(first.unwrap_or(ByArrival { index: ALL, part: "1".into(), is_short: false }))
 }
 
 /// The conditions that must all hold.

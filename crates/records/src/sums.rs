@@ -13,7 +13,7 @@ use tandem_store::testing::Random;
 
 use super::condition::{Annotations, Condition};
 use super::presence::{self, summed_from};
-use super::search_plan::{NUMBERED, TAGGED};
+use super::search_plan::{NUMBERED, by_arrival};
 use super::tests::{NOON, cdr, then};
 use super::{CdrQuery, Row, Sink, cdrs};
 
@@ -177,7 +177,11 @@ fn searches_find_what_they_ask_for_by_indices() {
     let records: Vec<Record> = (0..300).flat_map(|number| call(&mut lot, number)).collect();
     let (_folder, path) = super::tests::kept(&records);
     let from = Reader::new(&path).connect().unwrap();
-    for text in [TAGGED, NUMBERED[0], NUMBERED[1]] {
+    let tagged = |result| {
+        by_arrival(&from, &CdrQuery { result, ..CdrQuery::default() }, false).unwrap().tagged()
+    };
+    let (any, abandoned) = (tagged(None), tagged(Some(tandem_center::CallResult::Abandoned)));
+    for text in [&any, &abandoned, NUMBERED[0], NUMBERED[1]] {
         let mut plan = from.prepare(&format!("EXPLAIN QUERY PLAN {text}")).unwrap();
         let values = vec![rusqlite::types::Value::Null; plan.parameter_count()];
         let steps = plan.query_map(rusqlite::params_from_iter(values), |row| row.get(3)).unwrap();
@@ -227,8 +231,9 @@ fn finds(from: &Connection, records: &[Record]) {
     for (place, condition) in asked.iter().enumerate() {
         let other = asked[(place + 1) % asked.len()].clone();
         let all = Condition::All(vec![other, condition.clone()]);
+        let of_ana = Condition::All(vec![asked[0].clone(), condition.clone()]);
         let cut = Condition::All([&within[..], std::slice::from_ref(condition)].concat());
-        for condition in [condition.clone(), all, cut] {
+        for condition in [condition.clone(), all, of_ana, cut] {
             let query = CdrQuery { condition: Some(condition), limit: 7, ..CdrQuery::default() };
             let mut meant: Vec<_> =
                 records.iter().filter_map(|record| is_meant(record, records, &query)).collect();
