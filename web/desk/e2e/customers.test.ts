@@ -308,10 +308,10 @@ test("the form shows each problem beside its field, in Chinese too, and an agent
   await save.click();
   await expect(problems).toHaveText(["请输入一个电话号码（2 至 15 位数字）。"], { useInnerText: true });
   await input("电话 1").fill("030 1234567");
-  await input("客户号").fill("20261234");
+  await input("客户编号").fill("20261234");
   await save.click();
-  await problems.getByText("此客户号已属于其他客户").getByRole("link", { name: /^Zoë/ }).waitFor();
-  await input("客户号").fill("77");
+  await problems.getByText("此客户编号已属于其他客户").getByRole("link", { name: /^Zoë/ }).waitFor();
+  await input("客户编号").fill("77");
   await ana.getByRole("button", { name: "添加邮箱" }).click();
   await input("电子邮箱 2").fill("wang@example.cn");
   await ana.getByRole("button", { name: "添加字段" }).click();

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::Connection;
 use tandem_sheets::{Layout as _, Meaning, headings};
-use tandem_store::sheets::{Head, Kind, Page, Row, Source, export_columns_changed, field_names};
+use tandem_store::sheets::{Head, Page, Row, Source, export_columns_changed, field_names};
 use tandem_store::{Failure, all, json};
 
 use super::cells::BETWEEN;
@@ -54,9 +54,7 @@ impl CustomerExport {
         self.has_others |= has_others;
         let fields = self.keys.iter().map(|key| name_of(&self.defined, key));
         let headings = COLUMNS.into_iter().chain(Channel::ALL.map(Channel::name)).chain(fields);
-        let head = Head::new("Customers", headings.chain(self.has_others.then_some(OTHERS)));
-        let columns = 0..head.headings.len();
-        head.with(Kind::Escaped, columns)
+        Head::new("Customers", headings.chain(self.has_others.then_some(OTHERS)))
     }
 
     fn row(&self, customer: Customer) -> Result<Row, Failure> {

@@ -36,7 +36,7 @@ fn readers_see_nothing_and_then_everything() {
     let after = node.sees();
     assert_eq!(seen, [vec![before; 3], vec![after.clone(); 4]].concat());
     let counts: Vec<usize> = after.iter().map(Vec::len).collect();
-    assert_eq!(counts, [COUNT, COUNT, 3, 1, 1, 1, 0, COUNT, 3, 1]);
+    assert_eq!(counts, [COUNT, COUNT, 3, 1, 1, 1, 0, COUNT, 3, 3, 1]);
     assert_eq!(after[0].iter().map(|of| of.version).collect::<BTreeSet<_>>().len(), 1);
     assert_eq!(node.job(id).result.unwrap()["added"], COUNT - 1);
     assert_eq!((node.leftovers(), node.imported()), (0, vec![("done".to_owned(), 249, 1)]));
@@ -89,7 +89,10 @@ fn one_command_prepares_or_moves_several_parts_and_a_cancellation_removes_their_
 
     let id = node.imports();
     assert_eq!([8, 8, 2, 8].map(|count| does(&mut node, id, count)), [250, 250, 450, 500]);
-    assert_eq!((node.job(id).state, node.sees()[7].len()), (JobState::Done, COUNT));
+    let seen = node.sees();
+    assert_eq!((node.job(id).state, seen[7].len()), (JobState::Done, COUNT));
+    let older = seen[7].iter().rev().filter(|stored| stored.number < 99);
+    assert_eq!(seen[9], Vec::from_iter(older.take(3).cloned()));
 }
 
 #[test]
@@ -326,6 +329,7 @@ impl Node {
             self.finds(Lookup::Words("alice".into())),
             self.finds(Lookup::Words("person".into())),
             list(Lookup::Words("person".into()), SortBy::Added, (99, 3)),
+            list(Lookup::Words("person".into()), SortBy::Newest, (99, 3)),
             self.finds(Lookup::Digits { last: text.clone(), text, normal }),
         ]
     }

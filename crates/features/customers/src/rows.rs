@@ -432,9 +432,7 @@ pub fn list(
         Lookup::Words(text) => {
             let Some(question) = words::question(text) else { return Ok(Vec::new()) };
             values.push(Value::from(words::trigram_question("names", text)));
-            // As soon as there are enough, the indexes are read no further.
-            let enough = "AND rowid > ?2 ORDER BY rowid LIMIT ?3 + 0";
-            (among(&[with_words(if order == SortBy::Added { enough } else { "" })]), question)
+            (among(&[with_words(order)]), question)
         }
         Lookup::Digits { text, last, normal } => {
             let names = words::trigram_question("names", text);
@@ -442,7 +440,7 @@ pub fn list(
             // The index has the last four digits, and somebody may type three.
             let ends = "substr(address, -length(?5)) = ?5 AND substr(address, -4) IN
                         (SELECT substr(value || ?5, -4) FROM json_each(json_array(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, '+', '')))";
-            let ways = [with_words(""), with_phone(ends), with_phone("address = ?6")];
+            let ways = [with_words(order), with_phone(ends), with_phone("address = ?6")];
             (among(&ways), words::question(text).unwrap_or_default())
         }
         Lookup::Among(numbers) => {
@@ -497,7 +495,13 @@ fn with_phone(address: &str) -> String {
 }
 
 /// The customers whose words match `?1`, or whose trigrams `?4`. A published import has an index of its own until it ends.
-fn with_words(limit: &str) -> String {
+fn with_words(order: SortBy) -> String {
+    // The indexes are in the order of the numbers, so they are read only until the page is full.
+    let limit = match order {
+        SortBy::Added => "AND rowid > ?2 ORDER BY rowid LIMIT ?3 + 0",
+        SortBy::Newest => "AND rowid < iif(?2, ?2, 1 << 62) ORDER BY rowid DESC LIMIT ?3 + 0",
+        SortBy::Name => "",
+    };
     let is_published = "EXISTS (SELECT 1 FROM customer_published WHERE number = words.rowid)";
     format!(
         "SELECT * FROM (SELECT rowid FROM customer_words AS words

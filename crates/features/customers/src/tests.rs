@@ -343,7 +343,14 @@ fn an_export_comes_back_as_it_was() {
     let file = String::from_utf8(table.file(sheets::Format::Csv).unwrap()).unwrap();
     assert!(file.contains("'=1+1") && file.contains("'+49301234567; '+49307654321"), "{file}");
     assert!(file.contains("'quoted' ;'=2+2;\n'-x; ''@y"), "{file}");
-    for file in [file.into_bytes(), table.file(sheets::Format::Xlsx).unwrap()] {
+    let workbook = table.file(sheets::Format::Xlsx).unwrap();
+    let mut opened = calamine::open_workbook_auto_from_rs(std::io::Cursor::new(&workbook)).unwrap();
+    let sheet = calamine::Reader::worksheet_range(&mut opened, "Customers").unwrap();
+    let cells = Vec::from_iter(sheet.cells().map(|(_, _, cell)| cell.to_string()));
+    for text in ["'=1+1", "+49301234567; +49307654321"] {
+        assert!(cells.iter().any(|cell| cell == text), "{text}");
+    }
+    for file in [file.into_bytes(), workbook] {
         assert_eq!(node.compares(&file), (vec![], 8));
         // Into another cluster, under the same ids.
         let restored = Node::new().plans_file(&file).unwrap().customers;

@@ -104,7 +104,7 @@ impl Book {
             Kind::Second => (time(), Some(second)),
             Kind::Duration => (time(), Some(duration)),
         };
-        let is_digits = || text.chars().all(|c| c.is_ascii_digit() || "+-.,%() ".contains(c));
+        let is_digits = || text.chars().all(|c| c.is_ascii_digit() || "+-.,;%() ".contains(c));
         match (number, format) {
             (Some(number), Some(format)) => sheet.write_with_format(line, column, number, format),
             (Some(number), None) => sheet.write_number(line, column, number),

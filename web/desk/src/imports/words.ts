@@ -12,7 +12,7 @@ export const MEANINGS: Record<Http.ColumnMeaning, readonly [string, string]> = {
   company: ["Company", "公司"],
   address: ["Postal address", "地址"],
   "address-part": ["Part of an address", "地址的一部分"],
-  class: ["Customer class", "客户等级"],
+  class: ["Customer category", "客户类别"],
   note: ["Note", "备注"],
   phone: ["Phone number", "电话号码"],
   fax: ["Fax", "传真"],
