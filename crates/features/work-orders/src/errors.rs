@@ -35,6 +35,7 @@ tandem_protocol::errors! {
     pub(crate) order_row_duplicate(first): BadRequest, "line {first} has the same reference", "与第 {first} 行的外部编号相同";
     pub(crate) order_row_repeated(first): BadRequest, "it repeats line {first}", "与第 {first} 行重复";
     pub(crate) order_row_known(number): BadRequest, "it was imported before, for order {number}", "此前已导入，对应工单 {number}";
+    pub(crate) order_row_exported(number): BadRequest, "it was exported from order {number}; an import does not change orders", "此行导出自工单 {number}；导入不会修改工单";
     pub(crate) order_row_differs(number): BadRequest, "order {number} has this reference, but other content; a new order needs a new reference", "工单 {number} 已使用此编号，但内容不同；新工单请使用新的编号";
     pub(crate) order_row_closed_early(): BadRequest, "it was closed before it was opened", "办结时间早于受理时间";
     pub(crate) order_row_expired(days): BadRequest, "its type deletes orders {days} days after they are closed", "此类工单办结 {days} 天后即删除";

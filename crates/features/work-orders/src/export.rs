@@ -4,12 +4,14 @@
 //! numbers of the matching orders in the list's order, and the pages read them by number.
 
 use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
 
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
 use rusqlite::types::Value;
 use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
+use tandem_settings::config::centre::Language;
 use tandem_store::Failure;
 use tandem_store::search::Search;
 use tandem_store::sheets::{FieldColumns, Head, Kind, Page, Row, Source};
@@ -29,8 +31,9 @@ pub(crate) struct OrderExport {
     query: OrdersQuery,
     zone: TimeZone,
     hits: Option<Vec<i64>>,
-    /// The highest number that is still to be surveyed.
-    until: i64,
+    /// The times of opening that are still to be surveyed, and the highest number.
+    unsurveyed: Range<i64>,
+    last: i64,
     /// What the survey has found: numbers behind the values that sort them. Texts are few, so each is kept once.
     found: BTreeMap<Option<String>, Vec<(i64, i64)>>,
     fields: FieldColumns,
@@ -50,10 +53,11 @@ impl OrderExport {
         let text = query.q.as_deref().filter(|text| !text.trim().is_empty());
         let hits = text.map(|text| viewer.hits(search, text, &query, HITS_MAX + 1)).transpose()?;
         let last = "SELECT coalesce(max(number), 0) FROM work_order";
-        let until = viewer.from.query_row(last, [], |row| row.get(0))?;
+        let (unsurveyed, last) =
+            (query.period(), viewer.from.query_row(last, [], |row| row.get(0))?);
         let asker = (viewer.id.clone(), viewer.role, viewer.now);
         let (found, fields, left) = Default::default();
-        Ok(Self { asker, scope, query, zone, hits, until, found, fields, left })
+        Ok(Self { asker, scope, query, zone, hits, unsurveyed, last, found, fields, left })
     }
 
     fn viewer<'a>(&self, db: &'a Connection) -> rusqlite::Result<Viewer<'a>> {
@@ -116,8 +120,11 @@ impl Source for OrderExport {
             return Err(errors::order_export_too_large(HITS_MAX).into());
         }
         let viewer = self.viewer(db)?;
-        let (found, has_more) =
-            viewer.outlines((&self.query, self.hits.as_deref()), self.until, limit)?;
+        let found = viewer.outlines(
+            (&self.query, self.hits.as_deref()),
+            (&mut self.unsurveyed, self.last),
+            limit,
+        )?;
         for (number, key, names) in found {
             let (text, rank) = match key {
                 Value::Text(text) => (Some(text), 0),
@@ -126,14 +133,14 @@ impl Source for OrderExport {
             };
             self.found.entry(text).or_default().push((rank, number));
             self.fields.add(names)?;
-            self.until = number - 1;
         }
-        if has_more {
+        if !self.unsurveyed.is_empty() {
             return Ok(None);
         }
         self.left = self.sorted().into_iter();
         let (headings, _) = self.translated(&viewer, Vec::new());
-        Ok(Some(Head::new("Orders", headings).with(Kind::Minute, sheets::TIMES)))
+        let title = if self.query.language == Some(Language::Zh) { "工单" } else { "Orders" };
+        Ok(Some(Head::new(title, headings).with(Kind::Minute, sheets::TIMES)))
     }
 
     fn page(&mut self, db: &Connection, limit: usize) -> Result<Page, Failure> {

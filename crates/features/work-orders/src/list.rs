@@ -1,6 +1,7 @@
 //! Lists of orders: filtered, sorted and counted. What the asker may see is a part of each query.
 
 use std::cmp::Reverse;
+use std::ops::Range;
 
 use rusqlite::params_from_iter;
 use rusqlite::types::Value;
@@ -240,10 +241,9 @@ impl Viewer<'_> {
         if query.phone.is_some() || query.is_of_open() {
             return Ok(None);
         }
-        let period = query.from.or(query.to).map(|_| {
-            let (from, to) = (query.from.unwrap_or(i64::MIN + 1), query.to.unwrap_or(i64::MAX));
-            format!("opened_ms >= {from} AND opened_ms < {to}")
-        });
+        let Range { start, end } = query.period();
+        let period =
+            query.from.or(query.to).map(|_| format!("opened_ms >= {start} AND opened_ms < {end}"));
         let sight = self.reach().map(|_| self.ways().join(" OR "));
         let major = (query.major == Some(true)).then(|| format!("number IN ({MAJOR})"));
         let mut filters =
@@ -358,36 +358,36 @@ impl Viewer<'_> {
         Ok(TrayCounts { inbox, due, back, open: count(Tray::Open)?, all: count(Tray::All)? })
     }
 
-    /// For an export: some matching orders up to a number, and whether more follow. Each has its number, the value by which the list
-    /// sorts it, and the names of its fields.
+    /// For an export: the matching orders up to a number that were opened at the end of a period, which is then shortened. It reads
+    /// about `limit` orders, however few of them match. Each has its number, the value by which the list sorts it, and the names of
+    /// its fields.
     pub(super) fn outlines(
         &self,
         (query, hits): (&OrdersQuery, Option<&[i64]>),
-        until: i64,
+        (left, last): (&mut Range<i64>, i64),
         limit: usize,
-    ) -> rusqlite::Result<(Vec<Outline>, bool)> {
+    ) -> rusqlite::Result<Vec<Outline>> {
         let few = if hits.is_some() { None } else { self.few(query)? };
         let among = hits.or(few.as_deref());
-        let (condition, values) = self.conditions(query, among);
+        let mut part = OrdersQuery { from: Some(left.start), to: Some(left.end), ..query.clone() };
+        // Open orders and a caller's are few too, and are read at once.
+        if among.is_none() && !query.is_of_open() && query.phone.is_none() {
+            let text = "SELECT opened_ms FROM work_order INDEXED BY order_figures WHERE opened_ms >= ?1 AND opened_ms < ?2
+                        ORDER BY opened_ms DESC LIMIT 1 OFFSET ?3";
+            let values = [left.start, left.end, limit as i64 - 1];
+            part.from = all(self.from, text, values, |row| row.get(0))?.pop().or(part.from);
+        }
+        left.end = part.from.unwrap_or(left.start);
+        let (condition, values) = self.conditions(&part, among);
         let own = if query.tray == Tray::All { "-number" } else { "next_due_ms" };
         let (key, ways) = (query.sort.map_or(own, |sort| sort.sql().0), self.ways().join(" OR "));
-        // Open orders and a caller's are few too, and are not found in the order of their numbers.
-        let is_paged = among.is_none() && !query.is_of_open() && query.phone.is_none();
-        let (index, page) = match is_paged {
-            true => ("NOT INDEXED", format!("ORDER BY number DESC LIMIT {limit}")),
-            false => (index(query, among.is_some()), String::new()),
-        };
         let text = format!(
-            "SELECT number, {key}, body -> 'fields' FROM work_order {index}
-             WHERE number <= ?{} AND ({ways}) AND {condition} {page}",
+            "SELECT number, {key}, body -> 'fields' FROM work_order {} WHERE +number <= ?{} AND ({ways}) AND {condition}",
+            index(&part, among.is_some()),
             values.len() + 1
         );
-        let values = params_from_iter(values.into_iter().chain([until.into()]));
-        let found = all(self.from, &text, values, |row| {
-            Ok((row.get(0)?, row.get(1)?, field_names(row, 2)?))
-        })?;
-        let has_more = is_paged && found.len() == limit;
-        Ok((found, has_more))
+        let values = params_from_iter(values.into_iter().chain([last.into()]));
+        all(self.from, &text, values, |row| Ok((row.get(0)?, row.get(1)?, field_names(row, 2)?)))
     }
 
     /// The conditions by which they see an order.
@@ -440,6 +440,11 @@ fn number_in(text: &str) -> Option<i64> {
 }
 
 impl OrdersQuery {
+    /// When the orders were opened.
+    pub(super) fn period(&self) -> Range<i64> {
+        self.from.unwrap_or(i64::MIN + 1)..self.to.unwrap_or(i64::MAX)
+    }
+
     /// Whether only open orders can match, which are few.
     fn is_of_open(&self) -> bool {
         self.tray != Tray::All || self.state.is_some_and(|state| state != OrderState::Closed)

@@ -15,7 +15,7 @@ import { UPLOAD_WITHIN_MS } from "./parts";
 import type { Query } from "./view";
 
 export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: Query }) {
-  const { api } = useDesk();
+  const { api, person } = useDesk();
   const { t, language } = useText();
   const name = useNames();
   const { job, run } = useJob();
@@ -43,6 +43,7 @@ export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: Quer
             <ExportButton name="orders" formats={["xlsx", "csv", "json"]} file={(format) => api.download("GET /orders/export.{format}", { path: { format }, query: { ...which, zone } })} />
           </div>
         ))}
+        {person.role !== "administrator" && <div className="soft small">{t("orderExportScope")}</div>}
         <div className="row">
           {partner
             ? <Checkbox checked={feedback} onChange={(event) => setFeedback(event.target.checked)}>{t("orderFeedback")}</Checkbox>

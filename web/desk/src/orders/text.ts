@@ -61,6 +61,7 @@ export const orders = {
   orderImportHint: ["CSV, XLSX or JSON with the columns type, text, name, phone and one for each field. A feedback file needs the columns reference and answer.", "CSV、XLSX 或 JSON 文件，列为：类型、内容、姓名、电话以及各字段；反馈文件需要编号和答复两列。"],
   orderPartner: ["Partner", "对接单位"],
   orderFeedback: ["This file contains the partner's feedback", "该文件是对方的办理反馈"],
+  orderExportScope: ["If your scope is limited, a file has only the orders that people in your scope opened.", "如果您的管理范围受限，文件只包含范围内的人员创建的工单。"],
   orderExportList: ["Current list", "当前列表"],
   orderExportOut: ["Orders assigned to the partner", "交给对方办理的工单"],
   orderExportIn: ["Our feedback to the partner", "给对方的办理反馈"],

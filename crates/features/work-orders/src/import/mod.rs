@@ -24,8 +24,9 @@ use crate::order::{self, WorkOrder};
 use crate::past::Past;
 use crate::settings::{Holds, OrderField};
 use crate::setup::Setup;
-use crate::{errors, sheets};
+use crate::{errors, partners, sheets};
 
+const MINUTE_MS: i64 = 60_000;
 const DAY_MS: i64 = 86_400_000;
 
 /// What the user says about a file.
@@ -119,6 +120,9 @@ impl Plan<'_> {
     ) -> Result<Outcome, Failure> {
         new.text = fields::tidy("the text", &new.text, TEXT_CHARACTERS_MAX)?;
         new.reporter = opening::reporter(&new.reporter)?;
+        if let Some(number) = self.exported_as(&new, past)? {
+            return Ok(Outcome::Skipped(errors::order_row_exported(number)));
+        }
         let content = fingerprint(table, row);
         let mut reference = match new.reference.take() {
             Some(written) if self.known(&content)?.is_none() => written,
@@ -224,7 +228,7 @@ impl Plan<'_> {
         };
         let reference = first([Meaning::TheirReference, Meaning::Reference]);
         let answer = first([Meaning::Answer, Meaning::State]);
-        let number = crate::partners::number_of(&reference);
+        let number = partners::number_of(&reference);
         let mut units = self.steps(number, "assign")?.into_iter();
         if !units.any(|(unit, _)| {
             self.setup
@@ -275,6 +279,17 @@ impl Plan<'_> {
         let source =
             self.origin.partner.as_ref().map_or("file".to_owned(), |of| format!("partner:{of}"));
         Ok(order::those(self.db, "reference = ?1", [format!("{source} {reference}")])?.pop())
+    }
+
+    /// The order here that a row is an export of. Another centre has the same references, so its time or its content must agree too.
+    fn exported_as(&self, new: &NewOrder, past: Option<Past>) -> rusqlite::Result<Option<i64>> {
+        let is_ours = |written: &&str| self.origin.partner.is_none() && written.starts_with('T');
+        let number = new.reference.as_deref().filter(is_ours).map_or(0, partners::number_of);
+        let Some(order) = order::read(self.db, number)? else { return Ok(None) };
+        let minute = past.and_then(|past| past.opened).map(|at| at / MINUTE_MS);
+        let is_same =
+            minute == Some(order.opened / MINUTE_MS) || self.was_opened_as(&order, new)?;
+        Ok(is_same.then_some(number))
     }
 
     /// Whether an order has this text and reporter, or had them before an edit.
