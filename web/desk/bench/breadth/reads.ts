@@ -84,6 +84,8 @@ const COMBINED = [
   "orders?sort=unit&state=closed&major=false",
   "customers?order=name&after=90000",
   "customers?order=name&q=ve",
+  "customers?order=newest&q=ve",
+  "customers?order=newest&q=700",
   "conversations?list=closed&agent=person7",
   "conversations?list=closed&queue=support",
 ];

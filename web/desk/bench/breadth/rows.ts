@@ -57,7 +57,8 @@ class Copier {
   private readonly now = Date.now();
 
   constructor(file: string) {
-    this.db = new DatabaseSync(file);
+    // A defensive connection keeps its journal, and would write everything twice.
+    this.db = new DatabaseSync(file, { defensive: false });
     const define = (name: string, compute: (...values: never[]) => string | Buffer): void =>
       this.db.function(name, { varargs: true }, compute as () => string);
     define("name_of", nameOf);
