@@ -1,5 +1,6 @@
 //! Turns an input into commands. What works at any turn is decided here; `request` and `in_task` read all other sentences.
 
+mod choice;
 mod danger;
 mod details;
 mod in_task;
