@@ -61,6 +61,11 @@ pub enum PhoneSays {
         /// Whom the phone shows.
         from: String,
     },
+    /// The phone has answered, and the call has not confirmed that yet. Said only to a page that has asked for it.
+    Answered {
+        /// To be kept like that of `talks`.
+        kept: String,
+    },
     /// A call is on the phone.
     Talks {
         /// To be kept by the page, which gives it to the next phone if this one is gone. Replaces what

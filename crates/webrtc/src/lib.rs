@@ -116,6 +116,8 @@ pub struct Hello<'a> {
     pub waits_for_audio: bool,
     /// The page takes several codecs, and sends the one that [`PhoneSays::Codec`] names.
     pub switches_codecs: bool,
+    /// The page understands [`PhoneSays::Answered`].
+    pub keeps_answers: bool,
 }
 
 /// A phone that was opened for a page.
@@ -239,7 +241,7 @@ impl BrowserPhones {
         let session = Session::new(
             Arc::clone(self),
             (agent.clone(), dials),
-            (audio, codecs, hello.waits_for_audio),
+            (audio, codecs, hello),
             (page_says, phone_says),
             browser,
         )

@@ -64,6 +64,8 @@ pub(crate) struct Line {
     version: u64,
     agreed: Option<Negotiated>,
     moves: u32,
+    /// The page has not been told of the answer yet.
+    has_answered: bool,
     /// Whom the phone shows.
     pub(crate) from: String,
     /// The call asks to be answered at once: its agent has accepted it at the desk.
@@ -75,6 +77,8 @@ pub(crate) struct Line {
 pub(crate) enum Effect {
     /// Send this.
     Send(Peer, Vec<u8>),
+    /// The 200 OK has left. The call may take it even if this node dies before the ACK, so the page needs the dialog now.
+    Answered,
     /// What the page keeps is old.
     Keep,
     /// The call on it is over.
@@ -112,6 +116,7 @@ impl Line {
             version: 1,
             agreed: None,
             moves: 0,
+            has_answered: false,
             from,
             answers_itself,
         })
@@ -153,6 +158,7 @@ impl Line {
             version: 1,
             agreed: None,
             moves: 0,
+            has_answered: false,
             from,
             answers_itself: false,
         }
@@ -180,6 +186,7 @@ impl Line {
             version: version + VERSION_SKIP,
             agreed: None,
             moves: moves.saturating_add(1),
+            has_answered: false,
             from,
             answers_itself: false,
         };
@@ -235,7 +242,7 @@ impl Line {
         }
         match self.agree(&self.offer.clone()) {
             Ok(answer) => {
-                let _taken = self.leg.answer(now, answer);
+                self.has_answered = self.leg.answer(now, answer).is_ok();
             }
             Err(error) => {
                 let _taken = self.leg.refuse(now, error.status(), "", &[]);
@@ -295,12 +302,21 @@ impl Line {
         self.leg.peer().transport
     }
 
+    /// The dialog has come from another phone, and the call has not confirmed it yet.
+    fn is_resuming(&self) -> bool {
+        self.moves > 0 && self.agreed.is_none()
+    }
+
+    /// Whether this INVITE shows that the answer was lost with the call's node: the call's new node is still ringing.
+    pub(crate) fn is_rung_again(&self, invite: &Request) -> bool {
+        self.is_resuming() && self.is_talking() && invite.call_id() == self.leg.call_id()
+    }
+
     /// A message of this dialog; false for any other.
     pub(crate) fn receive(&mut self, now: Instant, message: &Message, peer: Peer) -> bool {
         match message.clone() {
             Message::Request(request) if self.leg.owns(&request) => {
-                let is_resuming = self.moves > 0 && self.agreed.is_none();
-                if is_resuming
+                if self.is_resuming()
                     && *request.method() == Method::Invite
                     && peer.remote != self.leg.peer().remote
                 {
@@ -328,8 +344,8 @@ impl Line {
 
     /// What is to be done, until there is nothing.
     pub(crate) fn poll(&mut self, now: Instant) -> Option<Effect> {
-        loop {
-            match self.leg.poll_output()? {
+        while let Some(output) = self.leg.poll_output() {
+            match output {
                 Output::Send { peer, bytes } => return Some(Effect::Send(peer, bytes)),
                 Output::Event(event) => {
                     if let Some(effect) = self.happened(now, event) {
@@ -338,6 +354,7 @@ impl Line {
                 }
             }
         }
+        std::mem::take(&mut self.has_answered).then_some(Effect::Answered)
     }
 
     fn happened(&mut self, now: Instant, event: LegEvent) -> Option<Effect> {

@@ -27,7 +27,7 @@ use crate::line::{self, Line, Place, answer_to_stranger, hop, new_call};
 use crate::registering::{Binding, is_fresh, register, transport};
 use crate::threads::Reading;
 use crate::turn::ice_servers;
-use crate::{BrowserPhones, Datagram};
+use crate::{BrowserPhones, Datagram, Hello};
 
 /// How long a phone waits for its page: a person reloads it, or it goes to another node and the call
 /// learns that. Then the phone gives its call up as lost.
@@ -46,6 +46,8 @@ pub(crate) struct Session {
     agent: AgentId,
     /// Of a visitor: the one number that it calls. It registers nowhere, and takes no calls.
     dials: Option<String>,
+    /// The page has asked for [`PhoneSays::Answered`].
+    keeps_answers: bool,
     audio: Audio,
     watch: AudioWatch,
     codecs: CodecChoice,
@@ -111,7 +113,7 @@ impl Session {
     pub(crate) fn new(
         phones: Arc<BrowserPhones>,
         (agent, dials): (AgentId, Option<String>),
-        (audio, codecs, waits_for_audio): (Audio, CodecChoice, bool),
+        (audio, codecs, hello): (Audio, CodecChoice, Hello<'_>),
         page: (mpsc::Receiver<PageSays>, mpsc::Sender<PhoneSays>),
         browser: mpsc::Receiver<Datagram>,
     ) -> io::Result<Self> {
@@ -128,8 +130,9 @@ impl Session {
             phones,
             agent,
             dials,
+            keeps_answers: hello.keeps_answers,
             audio,
-            watch: AudioWatch::new(beat, waits_for_audio),
+            watch: AudioWatch::new(beat, hello.waits_for_audio),
             codecs,
             binding: Binding::Remove,
             line: None,
@@ -259,6 +262,11 @@ impl Session {
         while let Some(effect) = self.line.as_mut().and_then(|line| line.poll(now)) {
             match effect {
                 line::Effect::Send(to, bytes) => self.send(to, bytes).await,
+                line::Effect::Answered => {
+                    if let Some(kept) = self.sealed(now).filter(|_| self.keeps_answers) {
+                        self.tell(PhoneSays::Answered { kept });
+                    }
+                }
                 line::Effect::Keep => self.keep(now),
                 line::Effect::Over => {
                     self.phones.registry.keep(&self.audio.bridge.name, None);
@@ -328,14 +336,17 @@ impl Session {
             return;
         }
         let peer = hop(transport, from, self.sip.address);
+        let invite = new_call(&message);
+        let is_rung_again = |line: &mut Line| invite.iter().any(|it| line.is_rung_again(it));
+        let was_answered = self.line.take_if(is_rung_again).is_some();
         if self.line.as_mut().is_some_and(|line| line.receive(now, &message, peer)) {
             return;
         }
-        if let Some(invite) = new_call(&message)
-            .filter(|_| self.is_free() && self.page.is_some() && self.dials.is_none())
+        if let Some(invite) =
+            invite.filter(|_| self.is_free() && self.page.is_some() && self.dials.is_none())
         {
             match Line::rings(now, self.identity(), self.codecs.all(), &invite, peer) {
-                Ok(mut line) if line.answers_itself => {
+                Ok(mut line) if line.answers_itself || was_answered => {
                     self.codecs.prepare(now, &mut line);
                     line.answer(now);
                     self.line = Some(line);
@@ -388,10 +399,13 @@ impl Session {
         }
     }
 
+    fn sealed(&self, now: Instant) -> Option<String> {
+        let line = self.line.as_ref()?.keep(now, self.codecs.single)?;
+        self.phones.seal.close(&self.agent, unix_ms(), &line)
+    }
+
     fn keep(&mut self, now: Instant) {
-        let line = self.line.as_ref().and_then(|line| line.keep(now, self.codecs.single));
-        let kept = line.and_then(|line| self.phones.seal.close(&self.agent, unix_ms(), &line));
-        if let Some(kept) = kept {
+        if let Some(kept) = self.sealed(now) {
             self.phones.registry.keep(&self.audio.bridge.name, Some(kept.clone()));
             self.tell(PhoneSays::Talks { kept });
         }

@@ -304,3 +304,30 @@ fn the_sockets_of_a_node_share_the_packets_of_their_port_and_another_node_cannot
         assert_eq!(socket.recv(&mut [0; 8]).unwrap(), 5);
     }
 }
+
+/// A phone that has answered and has not had its ACK, at the next node.
+fn resumed_after_the_answer() -> Phone {
+    let (mut phone, now) = (Phone::rings(&Arc::new(Semaphore::new(1))), Instant::now());
+    phone.sent();
+    phone.line.answer(now);
+    assert!(matches!(phone.line.poll(now), Some(Effect::Send(..))));
+    assert_eq!(phone.line.poll(now), Some(Effect::Answered));
+    let (kept, next) = (phone.line.keep(now, Opus).unwrap(), "192.168.1.6:4000".parse().unwrap());
+    let place = Place { sip: next, rtp: next };
+    Phone { line: Line::goes_on(now, ("ana", place), ALL.to_vec(), kept).unwrap(), ..phone }
+}
+
+#[test]
+fn an_answer_without_an_ack_goes_on_at_the_next_node() {
+    let [answer, reinvite] = <[String; 2]>::try_from(resumed_after_the_answer().sent()).unwrap();
+    assert!(answer.starts_with("SIP/2.0 200") && answer.contains("ana@192.168.1.6"), "{answer}");
+    assert!(reinvite.starts_with("INVITE") && reinvite.contains("IP4 192.168.1.6"), "{reinvite}");
+}
+
+#[test]
+fn only_an_unconfirmed_answer_is_given_again_when_its_call_rings_again() {
+    let invite = request("INVITE", "", "").into_request().unwrap();
+    assert!(resumed_after_the_answer().line.is_rung_again(&invite));
+    let talking = Phone::rings(&Arc::new(Semaphore::new(1))).answers();
+    assert!(!talking.line.is_rung_again(&invite), "it is a retransmission");
+}

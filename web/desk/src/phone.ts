@@ -24,6 +24,7 @@ type Said =
   | { type: "ready"; answer: string; resumes: boolean; ice_servers?: RTCIceServer[]; emergency_numbers?: string[] }
   | { type: "dials" }
   | { type: "rings"; from: string }
+  | { type: "answered"; kept: string }
   | { type: "talks"; kept: string }
   | { type: "codec"; codec: string }
   | { type: "idle" }
@@ -221,7 +222,7 @@ export class BrowserPhone {
     if (token === undefined) return this.stop();
     this.offer = offer;
     this.options.speaker.dataset["server"] = server;
-    const socket = new WebSocket(server.replace(/^http/, "ws") + `/phone?wait_for_audio=true&switch_codecs=${canSwitch}`);
+    const socket = new WebSocket(server.replace(/^http/, "ws") + `/phone?wait_for_audio=true&keep_answers=true&switch_codecs=${canSwitch}`);
     this.socket = socket;
     this.heard = Date.now() + CONNECT_MS - SILENCE_MS;
     socket.onopen = () => {
@@ -297,6 +298,8 @@ export class BrowserPhone {
       case "dials":
         this.speaks(true);
         return this.tell({ is: "talking", dialled: this.dialled });
+      case "answered":
+        return sessionStorage.setItem(KEPT, said.kept);
       case "talks":
         if (this.unconfirmed?.type !== "hang-up") this.unconfirmed = undefined;
         sessionStorage.setItem(KEPT, said.kept);

@@ -135,6 +135,12 @@ test("a call that is answered while the phone connects can still be resumed", as
   expect([state, sent, sessionStorage.getItem("tandem.phone")]).toEqual(["talking", "laptop", "call"]);
 });
 
+test("an answer can be resumed before the call has confirmed it", async () => {
+  await start("rings");
+  receive("answered");
+  expect([state, sessionStorage.getItem("tandem.phone")]).toEqual(["ringing", "call"]);
+});
+
 test("a page that was busy keeps its connection, and leaves a node that is silent for two seconds", async () => {
   await start("talks");
   vi.setSystemTime(Date.now() + 5_000);

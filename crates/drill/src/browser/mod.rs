@@ -61,7 +61,8 @@ impl Page {
         let stream = TcpStream::connect_timeout(&server, CONNECT)?;
         stream.set_read_timeout(Some(CONNECT))?;
         stream.set_nodelay(true)?;
-        let url = format!("ws://{server}/phone?wait_for_audio=true&switch_codecs=true");
+        let url =
+            format!("ws://{server}/phone?wait_for_audio=true&switch_codecs=true&keep_answers=true");
         let config = WebSocketConfig::default().read_buffer_size(READ_BUFFER_BYTES);
         let (socket, _) =
             client_with_config(url, stream, Some(config)).map_err(|error| anyhow!("{error}"))?;
@@ -112,7 +113,7 @@ impl Page {
                 self.peer.switch_to(codec.with_context(|| format!("unknown codec in {frame}"))?);
             }
             "rings" => self.say(&json!({ "type": "answer" }))?,
-            "talks" => self.kept = frame["kept"].as_str().map(str::to_owned),
+            "answered" | "talks" => self.kept = frame["kept"].as_str().map(str::to_owned),
             "idle" => self.kept = None,
             "refused" | "taken-over" => bail!("{frame}"),
             _ => (),

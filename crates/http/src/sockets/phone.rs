@@ -125,6 +125,7 @@ async fn open(
         kept: kept.as_deref(),
         waits_for_audio: asks("wait_for_audio=true"),
         switches_codecs: asks("switch_codecs=true"),
+        keeps_answers: asks("keep_answers=true"),
     };
     let opened = phones.open(who, hello);
     let opened =
