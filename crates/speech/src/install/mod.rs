@@ -19,7 +19,7 @@ use sha2::{Digest as _, Sha256};
 use self::fetch::Fetcher;
 use self::files::{File, Size};
 use crate::command::say;
-use crate::whisper::{self, convert::Weights};
+use crate::whisper;
 
 const INSTALLED: &str = "installed.json";
 
@@ -151,8 +151,7 @@ fn convert(models: &Path, size: Size, built: &mut BTreeMap<String, String>) -> a
     }
     say(&format!("Converting {} to 8 bits.", size.name()));
     let file = fs::read(models.join(size.weights().path))?;
-    let weights = Weights::read(&file)?;
-    for (path, graph) in paths.into_iter().zip([weights.encoder(), weights.decoder()]) {
+    for (path, graph) in paths.into_iter().zip(whisper::convert::graphs(&file)?) {
         write(&models.join(&path), &graph)?;
         let found = sha256(&models.join(&path))?;
         built.insert(path, found);

@@ -1,161 +1,61 @@
-//! Writes an ONNX file. The numbers are the field numbers of `onnx.proto`.
+//! Whisper's spectrogram as ONNX operators.
 
-/// The element types of `TensorProto.DataType`.
-#[derive(Clone, Copy)]
-pub(super) enum Type {
-    F32 = 1,
-    I8 = 3,
-    I64 = 7,
+use std::f64::consts::TAU;
+
+use crate::graph::Attribute::Ints;
+use crate::graph::Graph;
+
+/// Whisper's spectrogram: 25 ms of 16 kHz audio every 10 ms, in 80 bands.
+const FRAME: usize = 400;
+const HOP: i64 = 160;
+const BINS: usize = FRAME / 2 + 1;
+const BANDS: usize = 80;
+
+/// The log-mel spectrogram, as `[1, band, frame]`. The Fourier transform is a convolution.
+pub(super) fn spectrogram(graph: &mut Graph, audio: &str) -> String {
+    let mut waves = Vec::new();
+    for wave in [f64::cos, f64::sin] {
+        for bin in 0..BINS {
+            let angles = (0..FRAME).map(|sample| TAU * sample as f64 / FRAME as f64);
+            waves.extend(angles.map(|at| ((0.5 - 0.5 * at.cos()) * wave(at * bin as f64)) as f32));
+        }
+    }
+    let waves = graph.floats(&[2 * BINS, 1, FRAME], &waves);
+    // Each band sums the squares of both the real and the imaginary parts.
+    let filters: Vec<f32> = (0..BANDS).flat_map(|band| mel_filter(band).repeat(2)).collect();
+    let filters = graph.floats(&[BANDS, 2 * BINS], &filters);
+
+    let mut x = graph.reshape(audio, &[1, 1, -1]);
+    let half = FRAME as i64 / 2;
+    x = graph.op_with(
+        "Conv",
+        &[&x, &waves],
+        &[Ints("strides", &[HOP]), Ints("pads", &[half, half - HOP])],
+    );
+    x = graph.op("Mul", &[&x, &x]);
+    x = graph.op("MatMul", &[&filters, &x]);
+    x = graph.op_float("Max", &x, 1e-10);
+    x = graph.op("Log", &[&x]);
+    x = graph.op_float("Mul", &x, std::f32::consts::LOG10_E);
+    let loudest = graph.op("ReduceMax", &[&x]);
+    let floor = graph.op_float("Sub", &loudest, 8.0);
+    x = graph.op("Max", &[&x, &floor]);
+    x = graph.op_float("Add", &x, 4.0);
+    graph.op_float("Div", &x, 4.0)
 }
 
-#[derive(Clone, Copy)]
-pub(super) enum Attribute<'a> {
-    Int(&'a str, i64),
-    Ints(&'a str, &'a [i64]),
-}
-
-/// A Protocol Buffers message.
-#[derive(Default)]
-struct Message(Vec<u8>);
-
-impl Message {
-    fn varint(&mut self, mut value: u64) {
-        while value >= 0x80 {
-            self.0.push(value as u8 | 0x80);
-            value >>= 7;
-        }
-        self.0.push(value as u8);
-    }
-
-    fn int(&mut self, field: u64, value: i64) -> &mut Self {
-        self.varint(field << 3);
-        self.varint(value.cast_unsigned());
-        self
-    }
-
-    fn bytes(&mut self, field: u64, value: impl AsRef<[u8]>) -> &mut Self {
-        self.varint(field << 3 | 2);
-        self.varint(value.as_ref().len() as u64);
-        self.0.extend_from_slice(value.as_ref());
-        self
-    }
-}
-
-impl AsRef<[u8]> for Message {
-    fn as_ref(&self) -> &[u8] {
-        &self.0
-    }
-}
-
-fn message() -> Message {
-    Message::default()
-}
-
-/// ONNX Runtime's own operators.
-const RUNTIME_DOMAIN: &str = "com.microsoft";
-const RUNTIME_OPERATORS: [&str; 2] = ["DynamicQuantizeMatMul", "Gelu"];
-
-/// A graph under construction. Its methods return the name of the value that they add.
-#[derive(Default)]
-pub(super) struct Graph {
-    message: Message,
-    values: usize,
-}
-
-impl Graph {
-    /// An input with `rank` dimensions of any size.
-    pub(super) fn input(&mut self, name: &str, element: Type, rank: usize) -> String {
-        let mut shape = message();
-        for _ in 0..rank {
-            shape.bytes(1, "");
-        }
-        let mut kind = message();
-        kind.bytes(1, message().int(1, element as i64).bytes(2, shape));
-        self.message.bytes(11, message().bytes(1, name).bytes(2, kind));
-        name.to_owned()
-    }
-
-    pub(super) fn output(&mut self, name: &str, value: &str) {
-        self.message.bytes(1, message().bytes(1, value).bytes(2, name).bytes(4, "Identity"));
-        self.message.bytes(12, message().bytes(1, name));
-    }
-
-    /// A constant from little-endian bytes.
-    pub(super) fn constant(&mut self, element: Type, shape: &[usize], bytes: &[u8]) -> String {
-        let (name, mut tensor) = (self.name(), message());
-        for size in shape {
-            tensor.int(1, *size as i64);
-        }
-        self.message.bytes(5, tensor.int(2, element as i64).bytes(8, &name).bytes(9, bytes));
-        name
-    }
-
-    pub(super) fn floats(&mut self, shape: &[usize], values: &[f32]) -> String {
-        let bytes: Vec<u8> = values.iter().flat_map(|value| value.to_le_bytes()).collect();
-        self.constant(Type::F32, shape, &bytes)
-    }
-
-    pub(super) fn op(&mut self, operator: &str, inputs: &[&str]) -> String {
-        self.op_with(operator, inputs, &[])
-    }
-
-    /// An operator whose second input is a number.
-    pub(super) fn op_float(&mut self, operator: &str, input: &str, value: f32) -> String {
-        let value = self.floats(&[], &[value]);
-        self.op(operator, &[input, &value])
-    }
-
-    pub(super) fn op_with(
-        &mut self,
-        operator: &str,
-        inputs: &[&str],
-        attributes: &[Attribute<'_>],
-    ) -> String {
-        let (name, mut node) = (self.name(), message());
-        for input in inputs {
-            node.bytes(1, input);
-        }
-        node.bytes(2, &name).bytes(4, operator);
-        for attribute in attributes {
-            let mut encoded = message();
-            match *attribute {
-                Attribute::Int(name, value) => encoded.bytes(1, name).int(3, value).int(20, 2),
-                Attribute::Ints(name, values) => values
-                    .iter()
-                    .fold(encoded.bytes(1, name), |encoded, value| encoded.int(8, *value))
-                    .int(20, 7),
-            };
-            node.bytes(5, encoded);
-        }
-        if RUNTIME_OPERATORS.contains(&operator) {
-            node.bytes(7, RUNTIME_DOMAIN);
-        }
-        self.message.bytes(1, node);
-        name
-    }
-
-    pub(super) fn reshape(&mut self, value: &str, shape: &[i64]) -> String {
-        let bytes: Vec<u8> = shape.iter().flat_map(|size| size.to_le_bytes()).collect();
-        let shape = self.constant(Type::I64, &[shape.len()], &bytes);
-        self.op("Reshape", &[value, &shape])
-    }
-
-    pub(super) fn transpose(&mut self, value: &str, order: &[i64]) -> String {
-        self.op_with("Transpose", &[value], &[Attribute::Ints("perm", order)])
-    }
-
-    /// The bytes of the file.
-    pub(super) fn finish(mut self) -> Vec<u8> {
-        let mut model = message();
-        model.int(1, 8);
-        model.bytes(8, message().int(2, 17));
-        model.bytes(8, message().bytes(1, RUNTIME_DOMAIN).int(2, 1));
-        model.bytes(7, self.message.bytes(2, "whisper"));
-        model.0
-    }
-
-    fn name(&mut self) -> String {
-        self.values += 1;
-        format!("_{}", self.values)
-    }
+/// A triangle of area 1 on Slaney's mel scale, which is linear up to 1 kHz (15 mel) and logarithmic from there to 8 kHz.
+fn mel_filter(band: usize) -> Vec<f32> {
+    let step = 6.4_f64.ln() / 27.0;
+    let top = 15.0 + 8_f64.ln() / step;
+    let [low, middle, high] = [band, band + 1, band + 2].map(|edge| {
+        let mel = top * edge as f64 / (BANDS + 1) as f64;
+        if mel < 15.0 { mel * 1000.0 / 15.0 } else { 1000.0 * ((mel - 15.0) * step).exp() }
+    });
+    let weight = |bin| {
+        let hz = bin as f64 * 16_000.0 / FRAME as f64;
+        let height = ((hz - low) / (middle - low)).min((high - hz) / (high - middle));
+        (height.max(0.0) * 2.0 / (high - low)) as f32
+    };
+    (0..BINS).map(weight).collect()
 }
