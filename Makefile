@@ -185,7 +185,8 @@ $(TARGET)/s3/installed: tests/support/s3-server.txt
 # About 400 MB, downloaded once. The smallest model that understands Chinese menus serves both passes. It needs a built program.
 speech-models:
 	program=$${TANDEM:-}; . tests/env; \
-	  "$${program:-$$TANDEM}" speech install --models "$$TANDEM_SPEECH_MODELS" --live base --accurate base --no-voices
+	  "$${program:-$$TANDEM}" speech install --models "$$TANDEM_SPEECH_MODELS" --live base --accurate base --no-voices --no-embedding && \
+	  "$${program:-$$TANDEM}" speech install --models "$$TANDEM_SPEECH_MODELS-embedding" --only-embedding
 
 # Not part of `make test`, because Pipecat and its dependencies are large.
 pipecat:

@@ -12,6 +12,18 @@ pub const LISTEN_PATH: &str = "/v1/listen";
 /// Answers [`Status`] once the models are loaded.
 pub const STATUS_PATH: &str = "/v1/status";
 
+/// Takes [`Embed`] by POST, and answers [`Embeddings`].
+pub const EMBEDDINGS_PATH: &str = "/v1/embeddings";
+
+/// Texts in one request. More are refused.
+pub const EMBEDDINGS_MAX: usize = 64;
+
+/// A request with at most this many texts goes before longer ones.
+pub const EMBEDDINGS_URGENT_MAX: usize = 8;
+
+/// The size of one request. A larger one is refused.
+pub const EMBEDDINGS_BYTES_MAX: usize = 1 << 20;
+
 /// Samples in a second of live audio.
 pub const SAMPLE_RATE: u32 = 8_000;
 
@@ -27,6 +39,44 @@ pub struct Status {
     pub voice_model: Option<String>,
     /// The voices of that model.
     pub voices: Vec<String>,
+    /// The sentence embedding. Its name changes whenever its vectors do.
+    pub embedding_model: Option<String>,
+}
+
+/// Asks for the vectors of texts, as in OpenAI's API.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Embed {
+    pub input: Texts,
+}
+
+/// One text, or up to [`EMBEDDINGS_MAX`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged, expecting = "`input` must be a text or a list of texts")]
+pub enum Texts {
+    One(String),
+    Many(Vec<String>),
+}
+
+/// The answer to [`Embed`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "object", rename = "list")]
+pub struct Embeddings {
+    /// In the order of the texts.
+    pub data: Vec<Embedding>,
+    /// [`Status::embedding_model`].
+    pub model: String,
+}
+
+/// The vector of one text. It does not depend on the other texts of the request.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "object", rename = "embedding")]
+pub struct Embedding {
+    pub index: usize,
+    /// 384 numbers, whose squares add up to 1.
+    pub embedding: Vec<f32>,
+    /// The text was too long, and only its beginning counts: 128 tokens, and 8 KiB at most.
+    #[serde(default)]
+    pub truncated: bool,
 }
 
 /// The first message of a stream.

@@ -1,6 +1,7 @@
 //! The speech process: voice detection, recognition and synthesis.
 
 mod command;
+mod embedding;
 mod graph;
 mod install;
 mod listen;

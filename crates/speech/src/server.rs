@@ -13,10 +13,11 @@ use actix_web::middleware::{Next, from_fn};
 use actix_web::{App, HttpResponse, HttpServer, web};
 use anyhow::{Context as _, ensure};
 use sha2::{Digest as _, Sha256};
-use tandem_speech_api::{LISTEN_PATH, STATUS_PATH, Status};
+use tandem_speech_api::{EMBEDDINGS_PATH, LISTEN_PATH, STATUS_PATH, Status};
 use tokio::sync::Semaphore;
 
 use crate::command::say;
+use crate::embedding::{self, Embedder};
 use crate::install::Installed;
 use crate::outside::Outside;
 use crate::recognizer::Recognizer;
@@ -66,6 +67,7 @@ pub(crate) struct State {
     /// Comparing hashes takes a time that says nothing about the token.
     token_hash: [u8; 32],
     pub(crate) voice: Option<Voice>,
+    pub(crate) embedder: Option<Embedder>,
     pub(crate) status: Status,
     pub(crate) silero: Silero,
     pub(crate) recognizer: Option<Arc<Recognizer>>,
@@ -113,6 +115,8 @@ impl Serve {
         if voice.is_some() {
             Voice::describe(&mut status);
         }
+        let embedder = installed.embedding.then(|| Embedder::load(models)).transpose()?;
+        status.embedding_model = embedder.as_ref().map(|_| embedding::MODEL.to_owned());
 
         let (recognizer, deadline_ms) = if let Some(url) = &self.recognizer {
             status.live_model = Some(self.recognizer_model.clone());
@@ -130,6 +134,7 @@ impl Serve {
             token_hash: Sha256::digest(token).into(),
             status,
             voice,
+            embedder,
             silero: Silero::load(models)?,
             recognizer: recognizer.map(Arc::new),
             streams: Semaphore::new(STREAMS_MAX),
@@ -142,6 +147,7 @@ impl Serve {
 fn routes(routes: &mut web::ServiceConfig) {
     routes.route(STATUS_PATH, web::get().to(status));
     routes.route("/v1/audio/speech", web::post().to(voice::speech));
+    routes.route(EMBEDDINGS_PATH, web::post().to(embedding::post));
     routes.route(LISTEN_PATH, web::get().to(crate::listen::listen));
     routes.route(transcriptions::PATH, web::post().to(transcriptions::post));
 }

@@ -10,6 +10,7 @@ pub(crate) enum Type {
 
 #[derive(Clone, Copy)]
 pub(crate) enum Attribute<'a> {
+    Float(&'a str, f32),
     Int(&'a str, i64),
     Ints(&'a str, &'a [i64]),
 }
@@ -30,6 +31,12 @@ impl Message {
     fn int(&mut self, field: u64, value: i64) -> &mut Self {
         self.varint(field << 3);
         self.varint(value.cast_unsigned());
+        self
+    }
+
+    fn float(&mut self, field: u64, value: f32) -> &mut Self {
+        self.varint(field << 3 | 5);
+        self.0.extend(value.to_le_bytes());
         self
     }
 
@@ -119,6 +126,7 @@ impl Graph {
         for attribute in attributes {
             let mut encoded = message();
             match *attribute {
+                Attribute::Float(name, value) => encoded.bytes(1, name).float(2, value).int(20, 1),
                 Attribute::Int(name, value) => encoded.bytes(1, name).int(3, value).int(20, 2),
                 Attribute::Ints(name, values) => values
                     .iter()

@@ -65,6 +65,28 @@ pub(crate) const VOCABULARY: File = File {
     },
 };
 
+/// The weights of the sentence embedding.
+pub(crate) const EMBEDDING_WEIGHTS: File = File {
+    path: "embedding/minilm.safetensors",
+    sha256: "eaa086f0ffee582aeb45b36e34cdd1fe2d6de2bef61f8a559a1bbc9bd955917b",
+    source: embedding("model.safetensors"),
+};
+
+/// The tokens of the sentence embedding.
+pub(crate) const EMBEDDING_TOKENIZER: File = File {
+    path: "embedding/tokenizer.json",
+    sha256: "2c3387be76557bd40970cec13153b3bbf80407865484b209e655e5e4729076b8",
+    source: embedding("tokenizer.json"),
+};
+
+const fn embedding(file: &'static str) -> Source {
+    Source::Hub {
+        repository: "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2",
+        revision: "e8f8c211226b894fcb81acc59f3b34ba3efd5f42",
+        file,
+    }
+}
+
 /// A size of Whisper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]

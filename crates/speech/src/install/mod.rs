@@ -19,7 +19,7 @@ use sha2::{Digest as _, Sha256};
 use self::fetch::Fetcher;
 use self::files::{File, Size};
 use crate::command::say;
-use crate::whisper;
+use crate::{embedding, whisper};
 
 const INSTALLED: &str = "installed.json";
 
@@ -41,6 +41,12 @@ pub struct Install {
     /// Leave out the natural voices.
     #[arg(long)]
     no_voices: bool,
+    /// Leave out the sentence embedding, with which bots understand more.
+    #[arg(long)]
+    no_embedding: bool,
+    /// Install only the sentence embedding. Models that the folder already has stay in use.
+    #[arg(long, conflicts_with_all = ["live", "accurate", "no_voices", "no_embedding"])]
+    only_embedding: bool,
 }
 
 /// A size, or none. Under its own name, clap does not take it for an optional argument.
@@ -62,6 +68,7 @@ pub(crate) struct Installed {
     pub(crate) live: Option<Size>,
     pub(crate) accurate: Option<Size>,
     pub(crate) voices: bool,
+    pub(crate) embedding: bool,
     /// The SHA-256 of each file that was built here, by its path.
     pub(crate) built: BTreeMap<String, String>,
 }
@@ -79,12 +86,30 @@ impl Install {
     pub(crate) async fn run(&self, models: &Path) -> anyhow::Result<()> {
         let _lock =
             lock(models).with_context(|| format!("cannot write to {}", models.display()))?;
-        let mut sizes: Vec<Size> = self.live.into_iter().chain(self.accurate).collect();
-        sizes.dedup();
+        let mut installed = Installed::read(models).unwrap_or_default();
+        installed.embedding = self.wants_embedding(models);
+        let mut sizes = Vec::new();
+        if !self.only_embedding {
+            installed = Installed {
+                live: self.live,
+                accurate: self.accurate,
+                voices: !self.no_voices,
+                ..installed
+            };
+            sizes.extend(self.live.into_iter().chain(self.accurate));
+            sizes.dedup();
+        }
         let mut wanted = vec![files::runtime()?, files::SILERO];
         wanted.extend(sizes.first().map(|_| files::VOCABULARY));
         wanted.extend(sizes.iter().map(|size| size.weights()));
-        wanted.extend(if self.no_voices { &[] } else { crate::voice::FILES });
+        wanted.extend(if self.no_voices || self.only_embedding {
+            &[]
+        } else {
+            crate::voice::FILES
+        });
+        if installed.embedding {
+            wanted.extend([files::EMBEDDING_TOKENIZER, files::EMBEDDING_WEIGHTS]);
+        }
 
         let mut fetcher = Fetcher::new(models, self.from.clone())?;
         for (index, file) in wanted.iter().enumerate() {
@@ -95,15 +120,37 @@ impl Install {
         // A library that does not load on this machine is reported now, and not at the first call.
         crate::runtime::open(models, files::SILERO.path, 1)?;
 
-        let mut built = Installed::read(models).unwrap_or_default().built;
+        let built = &mut installed.built;
         for size in sizes {
-            convert(models, size, &mut built)?;
+            let paths = whisper::graph_paths(size);
+            convert(models, &size.weights(), paths, whisper::convert::graphs, built)?;
         }
-        let installed =
-            Installed { live: self.live, accurate: self.accurate, voices: !self.no_voices, built };
+        if installed.embedding {
+            let graphs = |file: &[u8]| Ok([embedding::convert::graph(file)?]);
+            convert(
+                models,
+                &files::EMBEDDING_WEIGHTS,
+                [embedding::GRAPH.to_owned()],
+                graphs,
+                built,
+            )?;
+        }
         write(&models.join(INSTALLED), &serde_json::to_vec_pretty(&installed)?)?;
         say(&format!("Speech is installed in {}.", models.display()));
         Ok(())
+    }
+
+    /// A folder that 1.0.0 has filled has no embedding, and can still be copied.
+    fn wants_embedding(&self, models: &Path) -> bool {
+        let has_it = |folder: &Path| folder.join(files::EMBEDDING_WEIGHTS.path).exists();
+        if self.no_embedding || self.only_embedding {
+            return self.only_embedding;
+        }
+        let Some(from) = self.from.as_ref().filter(|from| !has_it(from) && !has_it(models)) else {
+            return true;
+        };
+        say(&format!("{} has no sentence embedding, so it is left out.", from.display()));
+        false
     }
 }
 
@@ -140,18 +187,23 @@ async fn install(
     Ok(publish(&part, path)?)
 }
 
-/// Builds Whisper's graphs from its weights, unless they are still as they were built.
-fn convert(models: &Path, size: Size, built: &mut BTreeMap<String, String>) -> anyhow::Result<()> {
-    let paths = whisper::graph_paths(size);
+/// Builds a model's graphs from its weights, unless they are still as they were built.
+fn convert<const N: usize>(
+    models: &Path,
+    weights: &File,
+    paths: [String; N],
+    graphs: fn(&[u8]) -> anyhow::Result<[Vec<u8>; N]>,
+    built: &mut BTreeMap<String, String>,
+) -> anyhow::Result<()> {
     let is_intact = |path: &String| {
         sha256(&models.join(path)).is_ok_and(|found| built.get(path) == Some(&found))
     };
     if paths.iter().all(is_intact) {
         return Ok(());
     }
-    say(&format!("Converting {} to 8 bits.", size.name()));
-    let file = fs::read(models.join(size.weights().path))?;
-    for (path, graph) in paths.into_iter().zip(whisper::convert::graphs(&file)?) {
+    say(&format!("Converting {} to 8 bits.", weights.path));
+    let file = fs::read(models.join(weights.path))?;
+    for (path, graph) in paths.into_iter().zip(graphs(&file)?) {
         write(&models.join(&path), &graph)?;
         let found = sha256(&models.join(&path))?;
         built.insert(path, found);
