@@ -11,6 +11,7 @@ mod articles;
 mod ask;
 mod bot;
 mod command;
+mod fixed_lines;
 mod interface;
 mod react;
 mod slots;
