@@ -405,7 +405,7 @@ impl Node {
     ) {
         let node = Arc::clone(self);
         tokio::spawn(async move {
-            then(node.playlist(&prompts).await);
+            then(node.playlist(&prompts, &|_| false).await);
         });
     }
 

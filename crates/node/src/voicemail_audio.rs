@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use tandem_audio::media_engine::Clip;
+use tandem_audio::speech::Early;
 use tandem_center::RecordingId;
 use tandem_center::flow::Prompt;
 use tandem_host::speech::VOICEMAIL_SECONDS_MAX;
@@ -29,6 +30,8 @@ pub struct Playlist {
     pub clips: Vec<Clip>,
     /// Why the first of the others cannot.
     pub failure: Option<String>,
+    /// Whether more is being rendered. A later list begins with the same clips.
+    pub is_partial: bool,
 }
 
 impl Playlist {
@@ -42,15 +45,23 @@ impl Playlist {
 
 impl Node {
     /// The clips of some prompts, in order. A voicemail that cannot be read is replaced by a sentence that says so.
-    pub(crate) async fn playlist(self: &Arc<Self>, prompts: &[Prompt]) -> Playlist {
+    pub(crate) async fn playlist(
+        self: &Arc<Self>,
+        prompts: &[Prompt],
+        early: Early<'_>,
+    ) -> Playlist {
         let is_stored = |prompt: &Prompt| !matches!(prompt, Prompt::Voicemail(_));
         let mut playlist = Playlist::default();
         for run in prompts.chunk_by(|one, next| is_stored(one) && is_stored(next)) {
             if let [Prompt::Voicemail(id)] = run {
                 playlist.add(self.voicemail_clip(id, &prompts[0]).await);
             } else {
-                for clip in self.prompts.clips(run).await {
-                    playlist.add(clip.map_err(Into::into));
+                let before = playlist.clips.clone();
+                let early = move |clips: Vec<Clip>| early([before.clone(), clips].concat());
+                let (clips, errors) = self.prompts.clips(run, &early).await;
+                playlist.clips.extend(clips);
+                for error in errors {
+                    playlist.add(Err(error.into()));
                 }
             }
         }

@@ -110,8 +110,13 @@ fn fixed_texts(directory: &Directory) -> BTreeSet<Prompt> {
     let flows = directory.flows.iter().filter_map(|(name, text)| Flow::parse(name, text).ok());
     flows
         .flat_map(|flow| {
-            let language = flow.speech.as_ref().and_then(|speech| speech.language.as_fixed());
-            flow.fixed_prompts().into_iter().chain(language.and_then(noise_notice))
+            let languages = match flow.speech.as_ref().map(|speech| speech.language.as_fixed()) {
+                Some(Some(language)) => vec![language],
+                Some(None) => vec!["en", "zh"],
+                None => Vec::new(),
+            };
+            let notices: Vec<_> = languages.into_iter().filter_map(noise_notice).collect();
+            flow.fixed_prompts().into_iter().chain(notices)
         })
         .filter(|prompt| matches!(prompt, Prompt::Text { .. }))
         .collect()

@@ -17,7 +17,7 @@ pub(crate) const MONTHS: [&str; 12] = [
     "December",
 ];
 
-const ONES: [&str; 20] = [
+pub(crate) const ONES: [&str; 20] = [
     "zero",
     "one",
     "two",
@@ -51,11 +51,11 @@ const SCALES: [(u64, &str); 5] = [
     (100, "hundred"),
 ];
 
-/// The words of numbers, dates and amounts.
+/// The words of numbers, dates, times and amounts.
 pub(crate) fn number_words() -> Vec<String> {
     let others = [
-        "hundred", "thousand", "million", "point", "minus", "oh", "and", "or", "to", "percent",
-        "yuan", "dollars", "cents",
+        "hundred", "thousand", "point", "oh", "and", "yuan", "dollars", "cents", "AM", "PM",
+        "o'clock",
     ];
     let words = ONES.into_iter().chain(TENS).chain(others).chain(MONTHS).map(str::to_owned);
     words.chain((1..=20).chain([30]).map(ordinal)).collect()

@@ -20,7 +20,7 @@ mod value;
 
 pub use mandarin::{is_han, syllables};
 pub use scan::normalize;
-pub use sentences::sentences;
+pub use sentences::{sentences, with_line_stops};
 
 /// Goes up when a text is read differently than before, so that cached speech is rendered again.
 pub const REVISION: u32 = 4;

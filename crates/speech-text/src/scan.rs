@@ -240,7 +240,7 @@ fn bare<'a>(found: &Captures<'a>, _: &str, _: &str) -> Option<Value<'a>> {
 }
 
 /// Splits digits as people say them: up to six in one go, and more in threes and fours, such as 3-4-4.
-fn groups(mut digits: &str) -> Vec<&str> {
+pub(crate) fn groups(mut digits: &str) -> Vec<&str> {
     if digits.len() <= 6 {
         return vec![digits];
     }

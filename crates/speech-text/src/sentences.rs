@@ -26,6 +26,22 @@ pub fn sentences(text: &str) -> Vec<&str> {
     found
 }
 
+/// The text with a full stop before each line break that has no punctuation, because engines take a line break for a space.
+#[must_use]
+pub fn with_line_stops(text: &str) -> String {
+    let mut out = String::new();
+    for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
+        if let Some(last) = out.chars().next_back() {
+            if !",.:;!?，。：；！？、".contains(last) {
+                out.push(if crate::is_han(last) { '。' } else { '.' });
+            }
+            out.push('\n');
+        }
+        out += line;
+    }
+    out
+}
+
 fn is_full_stop(before: &str, after: &str) -> bool {
     // Without a word, it is the point of a spelled number.
     let word = before.rsplit(' ').next().unwrap_or_default();

@@ -136,6 +136,14 @@ fn sentences_end_at_full_stops_but_not_in_abbreviations_or_numbers() {
 }
 
 #[test]
+fn a_line_ends_with_a_stop() {
+    assert_eq!(
+        with_line_stops("Hours\r\n\n9 to 5:\n营业时间\nPlan B\n"),
+        "Hours.\n9 to 5:\n营业时间。\nPlan B"
+    );
+}
+
+#[test]
 fn numbers_follow_the_language_of_their_sentence() {
     assert_eq!(Language::Chinese.for_sentence("For English, press 2."), Language::English);
     assert_eq!(Language::English.for_sentence("Tandem 请按 2"), Language::Chinese);

@@ -61,8 +61,10 @@ impl std::fmt::Debug for Outside {
 }
 
 pub(super) struct Limits {
-    /// How long a caller waits for a new sentence before they hear the fallback.
+    /// How long a caller waits for a new sentence, or a part of one, before they hear the fallback.
     pub(super) wait: Duration,
+    /// Whether it renders whole sentences in that time. Otherwise it is only asked for what cannot be joined from pieces.
+    pub(super) is_quick: bool,
     /// Requests at a time.
     pub(super) at_once: usize,
     /// Sentences that wait or are being rendered. Others are not rendered until they are asked for again.
@@ -98,13 +100,21 @@ impl Engine {
     pub(super) fn limits(&self) -> Limits {
         let seconds = Duration::from_secs;
         match self.place {
-            // It needs about as long as the sentence lasts, and an idle core. Waiting would only delay the fallback.
-            Place::Own { .. } => {
-                Limits { wait: Duration::ZERO, at_once: 1, waiting: 16, timeout: seconds(600) }
-            }
-            Place::Outside(_) => {
-                Limits { wait: seconds(1), at_once: 4, waiting: 64, timeout: seconds(30) }
-            }
+            // It needs about as long as the text lasts, and an idle core.
+            Place::Own { .. } => Limits {
+                wait: seconds(10),
+                is_quick: false,
+                at_once: 1,
+                waiting: 16,
+                timeout: seconds(600),
+            },
+            Place::Outside(_) => Limits {
+                wait: seconds(1),
+                is_quick: true,
+                at_once: 4,
+                waiting: 64,
+                timeout: seconds(30),
+            },
         }
     }
 

@@ -1,38 +1,25 @@
 //! Sentences in a natural voice: from memory, from disk, or rendered in the background.
 //!
-//! Owns the rule that a caller never waits long. A sentence that is not ready in time is joined from pieces or left to the
-//! fallback, and is ready for the next caller. Does not know the fallback.
+//! Owns the rules that a caller's wait has a limit, and that callers go before published texts. Does not know the fallback.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
 
-use futures_util::future::join_all;
 use tandem_media::clip::Clip;
-use tandem_speech_text::Language;
 use tandem_speech_text::pieces::Pieces;
 use tokio::sync::{Semaphore, watch};
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{Instant, timeout};
 
 use super::async_cache::{AsyncCache, Utterance};
 use super::clip_cache::ClipCache;
 use super::{Engine, SpeakError};
 
-/// After this many sentences in a row took longer than a caller waits, callers stop waiting, until one is in time again.
+/// After callers have waited in vain this often in a row, they stop waiting, until a text is in time again.
 const LATE_MAX: u32 = 2;
 
-/// How often work that can wait looks whether the engine is idle.
-const IDLE_POLL: Duration = Duration::from_millis(200);
-
-/// Samples between two pieces: 80 ms, and 300 ms at punctuation.
-const GAPS: [usize; 2] = [640, 2_400];
-
-/// Quieter samples at the ends of a piece are silence.
-const SILENCE_MAX: u16 = 100;
-
 /// The result of a sentence that is being rendered.
-type Rendering = watch::Receiver<Option<Result<Clip, Arc<SpeakError>>>>;
+pub(super) type Rendering = watch::Receiver<Option<Result<Clip, Arc<SpeakError>>>>;
 
 /// A natural voice and its caches.
 #[derive(Debug)]
@@ -44,6 +31,10 @@ pub struct Natural {
     /// All other sentences.
     spoken: AsyncCache,
     turns: Semaphore,
+    /// Has a receiver for each caller whose prompts are being made.
+    callers: watch::Sender<()>,
+    /// Held while a published text is rendered, so that a caller waits for one at most.
+    background: tokio::sync::Mutex<()>,
     state: Mutex<State>,
     /// By language, those of the `fixed` sentences that others may be joined from.
     pieces: Mutex<BTreeMap<String, Pieces>>,
@@ -64,6 +55,8 @@ impl Natural {
     pub(super) fn new(engine: Engine, fixed: AsyncCache, spoken: AsyncCache) -> Self {
         Self {
             turns: Semaphore::new(engine.limits().at_once),
+            callers: watch::Sender::new(()),
+            background: tokio::sync::Mutex::default(),
             engine,
             clips: ClipCache::new(),
             fixed,
@@ -99,60 +92,32 @@ impl Natural {
         self.rendered.load(Ordering::Relaxed)
     }
 
-    /// The clips of those sentences that are ready before a caller has waited too long. One who has nothing else to hear is
-    /// `patient`.
-    pub(super) async fn ready(
-        self: &Arc<Self>,
-        sentences: &[Utterance],
+    /// No published text is begun until the result is dropped.
+    pub(super) fn serve_caller(&self) -> watch::Receiver<()> {
+        self.callers.subscribe()
+    }
+
+    /// The clip, if it comes before a caller has waited too long, or else why not. One who has nothing else to hear is `patient`.
+    pub(super) async fn in_time(
+        &self,
+        rendering: Rendering,
         patient: bool,
-    ) -> Vec<Option<Clip>> {
-        let asked = Instant::now();
-        let mut found = Vec::new();
-        let cached = join_all(sentences.iter().map(|sentence| self.cached(sentence))).await;
-        for (sentence, clip) in sentences.iter().zip(cached) {
-            let rendering = clip.is_none().then(|| self.render(sentence, false)).flatten();
-            found.push((clip, rendering));
+    ) -> Result<Clip, &'static str> {
+        let mut wait = self.engine.limits().wait;
+        if patient {
+            wait = wait.max(super::espeak::SPEAK_WITHIN_DEFAULT);
+        } else if self.state().late >= LATE_MAX && rendering.borrow().is_none() {
+            return Err("the engine has been late");
         }
-        let is_prompt = {
-            let state = self.state();
-            state.late < LATE_MAX
-                && !sentences.iter().any(|it| state.failures.contains_key(&it.voice))
+        let Ok(result) = timeout(wait, finished(rendering)).await else {
+            let mut state = self.state();
+            state.late = state.late.saturating_add(1);
+            return Err("the engine is late");
         };
-        let deadline = match (patient, is_prompt) {
-            (true, _) => asked + super::espeak::SPEAK_WITHIN_DEFAULT,
-            (false, true) => asked + self.engine.limits().wait,
-            (false, false) => asked,
-        };
-        let mut clips = Vec::new();
-        for (sentence, (clip, rendering)) in sentences.iter().zip(found) {
-            let clip = match rendering {
-                Some(rendering) if deadline > asked => {
-                    timeout_at(deadline, finished(rendering)).await.ok().and_then(Result::ok)
-                }
-                Some(_) | None => clip,
-            };
-            clips.push(if clip.is_some() { clip } else { self.join_pieces(sentence).await });
-        }
-        clips
+        result.map_err(|_| "the engine failed")
     }
 
-    async fn join_pieces(&self, sentence: &Utterance) -> Option<Clip> {
-        let language = Language::of_tag(&sentence.language)?;
-        let pieces = self.pieces().get(&sentence.language)?.cover(&sentence.text, language)?;
-        let is_sound = |sample: &i16| sample.unsigned_abs() > SILENCE_MAX;
-        let mut samples = Vec::new();
-        for (text, pauses) in pieces {
-            let clip = self.cached(&Utterance { text, ..sentence.clone() }).await?;
-            let pcm = clip.pcm();
-            samples.extend_from_slice(
-                &pcm[pcm.iter().position(is_sound)?..=pcm.iter().rposition(is_sound)?],
-            );
-            samples.resize(samples.len() + GAPS[usize::from(pauses)], 0);
-        }
-        Clip::from_pcm(&samples).ok()
-    }
-
-    /// Puts a published sentence on disk once the engine has nothing else to do. Returns its bytes, or 0 if it cannot be spoken.
+    /// Puts a published sentence on disk once no caller needs the engine. Returns its bytes, or 0 if it cannot be spoken.
     pub(super) async fn keep(
         self: &Arc<Self>,
         sentence: &Utterance,
@@ -160,14 +125,7 @@ impl Natural {
         if let Some(clip) = self.fixed.load(sentence).await {
             return Ok(size_of_val(clip.pcm()));
         }
-        while !self.state().rendering.is_empty() {
-            sleep(IDLE_POLL).await;
-        }
-        let clip = match self.cached(sentence).await {
-            Some(clip) => Ok(clip),
-            None => self.wait_for(sentence).await,
-        };
-        match clip {
+        match self.after_callers(sentence).await {
             Ok(clip) => {
                 self.fixed.store(sentence, &clip).await;
                 Ok(size_of_val(clip.pcm()))
@@ -188,11 +146,7 @@ impl Natural {
             if self.fixed.load(sentence).await.is_some() {
                 continue;
             }
-            let clip = match self.cached(sentence).await {
-                Some(clip) => Ok(clip),
-                None => self.wait_for(sentence).await,
-            };
-            match clip {
+            match self.after_callers(sentence).await {
                 Ok(clip) => self.fixed.store(sentence, &clip).await,
                 Err(error) => {
                     failure = Some(format!("{:?} is not rendered: {error}", sentence.text));
@@ -217,7 +171,23 @@ impl Natural {
         missing
     }
 
-    async fn cached(&self, sentence: &Utterance) -> Option<Clip> {
+    async fn after_callers(
+        self: &Arc<Self>,
+        sentence: &Utterance,
+    ) -> Result<Clip, Arc<SpeakError>> {
+        if let Some(clip) = self.cached(sentence).await {
+            return Ok(clip);
+        }
+        let _only_one = self.background.lock().await;
+        self.callers.closed().await;
+        // A caller may have needed it meanwhile.
+        match self.clips.get(sentence) {
+            Some(clip) => Ok(clip),
+            None => self.wait_for(sentence).await,
+        }
+    }
+
+    pub(super) async fn cached(&self, sentence: &Utterance) -> Option<Clip> {
         if let Some(clip) = self.clips.get(sentence) {
             return Some(clip);
         }
@@ -235,7 +205,11 @@ impl Natural {
 
     /// Starts to render a sentence, unless that has begun. `None` if the engine is away or too many sentences wait. A fixed one
     /// always gets a place.
-    fn render(self: &Arc<Self>, sentence: &Utterance, is_fixed: bool) -> Option<Rendering> {
+    pub(super) fn render(
+        self: &Arc<Self>,
+        sentence: &Utterance,
+        is_fixed: bool,
+    ) -> Option<Rendering> {
         self.engine.epoch()?;
         let mut state = self.state();
         if let Some(rendering) = state.rendering.get(sentence) {
@@ -267,8 +241,9 @@ impl Natural {
         let result = self.engine.speak(sentence).await;
         self.rendered.fetch_add(result.is_ok().into(), Ordering::Relaxed);
         let mut state = self.state();
-        let is_late = began.elapsed() > self.engine.limits().wait;
-        state.late = if is_late { state.late.saturating_add(1) } else { 0 };
+        if began.elapsed() <= self.engine.limits().wait {
+            state.late = 0;
+        }
         let voice = &sentence.voice;
         match (&result, state.failures.remove(voice)) {
             (Err(error), before) => {

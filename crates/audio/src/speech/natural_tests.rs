@@ -1,11 +1,13 @@
 //! The natural voice against engines that the tests control: slow, failing and gone.
 
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
+use futures_util::future::join_all;
 use serde_json::{Value, json};
 
-use tandem_media::wav;
+use tandem_center::flow::Prompt;
+use tandem_media::{clip::Clip, wav};
 use tandem_settings::config::speech::Synthesizer;
 use tandem_settings::config::types::Secret;
 use tandem_speech_api::Status;
@@ -20,20 +22,136 @@ const NATURAL: i16 = 1_000;
 const FALLBACK: i16 = 7;
 
 #[tokio::test]
-async fn a_late_sentence_is_heard_in_the_fallback_and_is_natural_for_the_next_caller() {
+async fn a_caller_waits_for_a_new_sentence_and_the_next_one_does_not() {
     let node = Fixture::own().await;
-    assert_eq!(node.hears("Hello.").await, [FALLBACK]);
-    let request = node.request().await;
-    assert_eq!(request.head[0], "POST /v1/audio/speech HTTP/1.1");
-    assert!(request.head.contains(&"authorization: Bearer secret".to_owned()));
-    let body =
-        json!({ "model": "m1", "voice": "af_heart", "input": "Hello.", "response_format": "wav" });
-    assert_eq!(request.body, body);
-    request.speak().await;
+    let serve = async {
+        let request = node.request().await;
+        assert_eq!(request.head[0], "POST /v1/audio/speech HTTP/1.1");
+        assert!(request.head.contains(&"authorization: Bearer secret".to_owned()));
+        let body = json!({ "model": "m1", "voice": "af_heart", "input": "Hello.", "response_format": "wav" });
+        assert_eq!(request.body, body);
+        request.speak().await;
+    };
+    assert_eq!(tokio::join!(node.hears("Hello."), serve).0, [NATURAL]);
     until(|| node.files("spoken") == 1).await;
     assert_eq!(node.hears("Hello.").await, [NATURAL]);
-    assert_eq!(node.hears("Hello. You owe $5. Hello.").await, [NATURAL, FALLBACK, NATURAL]);
-    assert_eq!(node.store.fallbacks(), 2);
+    assert_eq!((node.natural().rendered(), node.store.fallbacks()), (1, 0));
+
+    node.process.set(None);
+    assert_eq!(node.hears("Hello. You owe $5. Hello.").await, [FALLBACK]);
+    assert_eq!(node.store.fallbacks(), 1);
+}
+
+#[tokio::test]
+async fn what_is_ready_is_played_while_the_rest_is_rendered_before_published_texts() {
+    let node = Fixture::own().await;
+    tokio::join!(node.store.keep_pieces("en", "Place"), node.speak(1)).0.unwrap();
+    let (offer, mut offered) = tokio::sync::mpsc::unbounded_channel();
+    let early = move |clips: Vec<Clip>| offer.send(clips.len()).is_ok();
+    let prompts = [text("Place: the station\nGate two")];
+    let serve = async {
+        for (expected, clips) in [("the station.", 1), ("Gate two", 2)] {
+            let request = node.request().await;
+            assert_eq!(
+                (&request.body["input"], offered.recv().await),
+                (&json!(expected), Some(clips))
+            );
+            request.speak().await;
+        }
+        node.speak(1).await;
+    };
+    let (call, publish) = (node.store.clips(&prompts, &early), node.store.keep("en", "Later."));
+    let ((clips, errors), kept, ()) = tokio::join!(biased; call, publish, serve);
+    assert_eq!((clips.len(), errors.len(), kept.unwrap()), (3, 0, 1_600));
+}
+
+#[tokio::test]
+async fn callers_stop_waiting_for_an_engine_that_is_late_until_it_is_in_time() {
+    let node = Fixture::outside("http://{}").await;
+    let heard = tokio::join!(node.hears("One."), node.hears("One."));
+    assert_eq!(heard, (vec![FALLBACK], vec![FALLBACK]));
+    let _never_answered = node.request().await;
+    assert_eq!(node.hears("Two.").await, [FALLBACK]);
+    node.speak(1).await;
+    until(|| node.natural().rendered() == 1).await;
+    assert_eq!(tokio::join!(node.hears("Two. Three."), node.speak(1)).0, [NATURAL]);
+    assert_eq!(node.store.fallbacks(), 3);
+}
+
+/// The fixed parts are in brackets. What is in angle brackets is rendered during the call.
+const SOLUTIONS: [(&str, &str); 2] = [
+    (
+        "en",
+        "[Please check: Dispute a charge.]
+        [Card number]: 4 7 0 1 2 3 6 8 5 1
+        [Date]: 2027-01-03
+        [Amount]: 35.5
+        [Phone number]: [the one you are calling from]
+        [Details]: <the driver took a detour and charged me twice>
+        [The balance of card] 4 7 0 1 2 3 6 8 5 1 [is] 86.40 [yuan.]
+        [Card] 4 7 0 2 5 9 8 1 6 3 [is now blocked.]
+        [Your complaint is filed as order] 1 0 0 4[. We will answer by] 2027-01-31 17:05.
+        [Order] 1 0 0 1 [is being worked on, and is due on] 2027-02-12 09:00.
+        [Order] 1 0 0 1 [has been answered.] <The fare was refunded.>
+        [Account] 4 7 0 2 [has] 212.00 [to pay by] <next Friday.>
+        [Your reading is recorded as order] 1 0 0 2.
+        [Welcome,] <Ana Lee.>
+        <Sample weather for Shanghai: rain, 11 degrees.>",
+    ),
+    (
+        "zh",
+        "[请您核对：扣费申诉。]
+        [卡号]：4 7 0 1 2 3 6 8 5 1
+        [日期]：2027-01-03
+        [金额]：35.5
+        [联系电话]：1 3 8 0 0 1 3 8 0 0 0
+        [投诉内容]：<司机绕路还多收了钱>
+        [卡号] 4 7 0 1 2 3 6 8 5 1 [的余额是] 86.40 [元。]
+        [卡号] 4 7 0 2 5 9 8 1 6 3 [已挂失，您可以到服务网点补办新卡。]
+        [您的报修已受理，工单号] 1 0 0 4[，将在] 2027-01-31 17:05 [前处理。]
+        [工单] 1 0 0 1 [正在办理，期限是] 2027-02-12 09:00。
+        [户号] 4 7 0 2 [应缴] 212.00 [元，请在]<下周五>[前缴清。]
+        <李明>[，欢迎您。]
+        <示例新闻：环路已恢复通行。>",
+    ),
+];
+
+#[tokio::test]
+async fn the_read_backs_and_results_of_the_solutions_have_one_voice() {
+    let node = Fixture::own().await;
+    let asked = Mutex::new(Vec::new());
+    let serve = async {
+        loop {
+            let request = node.request().await;
+            asked.lock().unwrap().push(request.body["input"].as_str().unwrap().to_owned());
+            request.speak().await;
+        }
+    };
+    let bare = |text: &str| text.trim_end_matches(['.', '。', '，']).to_owned();
+    let call = async {
+        for (language, lines) in SOLUTIONS {
+            let numbers = node.store.number_words(language);
+            for piece in numbers.iter().map(String::as_str).chain(marked(lines, ['[', ']'])) {
+                node.store.keep_pieces(language, piece).await.unwrap();
+            }
+            asked.lock().unwrap().clear();
+            for line in lines.lines() {
+                let prompt = Prompt::text(language.into(), &line.replace(['[', ']', '<', '>'], ""));
+                let clip = node.store.clip(&prompt.unwrap()).await.unwrap();
+                assert!(clip.pcm().contains(&NATURAL) && !clip.pcm().contains(&FALLBACK), "{line}");
+            }
+            let rendered: Vec<_> = asked.lock().unwrap().iter().map(|it| bare(it)).collect();
+            assert_eq!(rendered, marked(lines, ['<', '>']).map(bare).collect::<Vec<_>>());
+        }
+    };
+    tokio::select! {
+        () = call => assert_eq!(node.store.fallbacks(), 0),
+        () = serve => (),
+    }
+}
+
+fn marked(text: &str, marks: [char; 2]) -> impl Iterator<Item = &str> {
+    text.split(marks).skip(1).step_by(2)
 }
 
 #[tokio::test]
@@ -59,7 +177,8 @@ async fn published_prompts_outlive_the_process_the_node_and_an_erasure() {
     assert_eq!(node.store.warm(prompts).await, 0);
     assert_eq!(node.natural().rendered(), 0);
     node.run("m2");
-    assert_eq!(node.hears("One. Two.").await, [FALLBACK]);
+    assert_eq!(tokio::join!(node.hears("One. Two."), node.speak(2)).0, [NATURAL]);
+    assert_eq!(node.natural().rendered(), 2);
 }
 
 #[tokio::test]
@@ -68,6 +187,8 @@ async fn a_new_sentence_is_joined_from_published_pieces() {
     let keep = node.store.keep_pieces("en", "Card\nfour\nseven\n, is blocked.");
     assert_eq!(tokio::join!(keep, node.speak(4)).0.unwrap(), 4 * 1_600);
     assert_eq!(node.hears("Card 474 is blocked.").await, [NATURAL, 0].repeat(5));
+    assert_eq!((node.natural().rendered(), node.files("spoken")), (4, 0));
+    node.process.set(None);
     assert_eq!(node.hears("Card 475 is blocked.").await, [FALLBACK]);
 }
 
@@ -75,7 +196,11 @@ async fn a_new_sentence_is_joined_from_published_pieces() {
 async fn texts_with_variables_do_not_pile_up() {
     let node = Fixture::own().await;
     let prompts: Vec<_> = (0..40).map(|n| text(&format!("You are number {n}."))).collect();
-    assert!(node.store.clips(&prompts).await.iter().all(Result::is_ok));
+    // Those who wait hang up once the others have been turned away.
+    tokio::select! {
+        _ = join_all(prompts.iter().map(|prompt| node.store.clip(prompt))) => panic!("nobody waits"),
+        () = until(|| node.store.fallbacks() == 24) => (),
+    }
     let warm = node.store.warm([text("Welcome.")]);
     // Sixteen are accepted, and a published prompt always is.
     assert_eq!(tokio::join!(warm, node.speak(17)).0, 0);

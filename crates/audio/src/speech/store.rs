@@ -18,9 +18,10 @@ use tandem_media::{
     wav,
 };
 
-use tandem_speech_text::{Language, pieces, sentences};
+use tandem_speech_text::{Language, pieces, sentences, with_line_stops};
 
 use super::async_cache::{AsyncCache, Utterance};
+use super::parts::{Early, Parts, split};
 use super::{
     DiskCache, Engine, Natural, SpeakError, SpeechSynthesizer, clip_cache::ClipCache, files::Files,
 };
@@ -45,7 +46,7 @@ pub struct PromptStore {
     clips: ClipCache<Key>,
     /// Texts taken from the disk, and texts spoken by the engine.
     spoken: [AtomicU64; 2],
-    /// Sentences that the natural voice did not have in time.
+    /// Prompts that the natural voice did not have in time.
     fallbacks: AtomicU64,
     /// When a file was last looked at, and how it was then.
     seen: Mutex<BTreeMap<String, (Instant, PathBuf, Stamp)>>,
@@ -144,7 +145,7 @@ impl PromptStore {
         self.natural.as_deref()
     }
 
-    /// How many sentences were heard in the fallback because the natural voice did not have them in time.
+    /// How many prompts were heard in the fallback because the natural voice did not have them in time.
     #[must_use]
     pub fn fallbacks(&self) -> u64 {
         self.fallbacks.load(Ordering::Relaxed)
@@ -175,20 +176,36 @@ impl PromptStore {
         self.spoken.each_ref().map(|count| count.load(Ordering::Relaxed))
     }
 
-    /// The clips of some prompts, in order.
-    pub async fn clips(&self, prompts: &[Prompt]) -> Vec<Result<Clip, PromptError>> {
-        // All wait for the natural voice at once.
-        let natural = join_all(prompts.iter().map(|prompt| self.natural_sentences(prompt))).await;
-        let mut clips = Vec::with_capacity(prompts.len());
-        for (prompt, sentences) in prompts.iter().zip(natural) {
-            clips.push(self.joined(prompt, sentences).await);
+    /// The audio of some prompts in order, and why others cannot be played. `early` is offered the beginning while the rest is rendered.
+    pub async fn clips(
+        &self,
+        prompts: &[Prompt],
+        early: Early<'_>,
+    ) -> (Vec<Clip>, Vec<PromptError>) {
+        let _goes_first = self.natural.as_ref().map(|natural| natural.serve_caller());
+        let parts = join_all(prompts.iter().map(|prompt| self.parts(prompt))).await;
+        let (mut clips, mut errors) = (Vec::new(), Vec::new());
+        for (prompt, parts) in prompts.iter().zip(parts) {
+            if let Some(parts) = parts {
+                let patient = self.engine.voice(parts.language()).is_none();
+                let Err(why) = parts.speak(patient, &mut clips, early).await else { continue };
+                self.fallbacks.fetch_add(1, Ordering::Relaxed);
+                // `benches/dialogues` counts this line.
+                tracing::warn!(why, "a prompt is not heard in the natural voice");
+            }
+            // All of it, even if its beginning was heard: the voice never changes in the middle of a sentence.
+            match self.plain(prompt).await {
+                Ok(clip) => clips.push(clip),
+                Err(error) => errors.push(error),
+            }
         }
-        clips
+        (clips, errors)
     }
 
     /// The clip of a prompt. Many calls may ask for the same at once; it is made once.
     pub async fn clip(&self, prompt: &Prompt) -> Result<Clip, PromptError> {
-        self.joined(prompt, self.natural_sentences(prompt).await).await
+        let (mut clips, mut errors) = self.clips(std::slice::from_ref(prompt), &|_| false).await;
+        clips.pop().ok_or_else(|| errors.pop().expect("a prompt has a clip or an error"))
     }
 
     /// Makes prompts that are the same in every call before the first call wants them, one after the other. Returns how many
@@ -209,7 +226,7 @@ impl PromptStore {
         }
     }
 
-    /// Renders a published text in the natural voice while that is idle, and returns its bytes on disk. It fails if the engine does.
+    /// Renders a published text in the natural voice while no caller needs that, and returns its bytes on disk. It fails if the engine does.
     pub async fn keep(&self, language: &str, text: &str) -> Result<usize, Arc<SpeakError>> {
         let prompt = Prompt::text(language.to_owned(), text);
         let Some((natural, whole)) = prompt.and_then(|prompt| self.in_natural_voice(&prompt))
@@ -231,8 +248,11 @@ impl PromptStore {
         let mut bytes = 0;
         for sentence in sentences(text) {
             let piece = pieces::closed(sentence, language);
-            bytes += self.keep(tag, &piece).await?;
-            natural.pieces().entry(tag.to_owned()).or_default().add(&piece, language);
+            let kept = self.keep(tag, &piece).await?;
+            if kept > 0 {
+                natural.pieces().entry(tag.to_owned()).or_default().add(&piece, language);
+            }
+            bytes += kept;
         }
         Ok(bytes)
     }
@@ -243,6 +263,12 @@ impl PromptStore {
         Language::of_tag(tag).map(pieces::of_numbers).unwrap_or_default()
     }
 
+    /// The pieces that few values need, such as letters.
+    #[must_use]
+    pub fn rare_words(&self, tag: &str) -> Vec<String> {
+        Language::of_tag(tag).map(pieces::of_rare_values).unwrap_or_default()
+    }
+
     fn in_natural_voice(&self, prompt: &Prompt) -> Option<(&Arc<Natural>, Utterance)> {
         let (Some(natural), Prompt::Text { language, text }) = (&self.natural, prompt) else {
             return None;
@@ -250,49 +276,9 @@ impl PromptStore {
         Some((natural, natural.engine.utterance(language, text)?))
     }
 
-    /// The sentences of a prompt, with the clips that the natural voice has in time. Empty if it has no such voice.
-    async fn natural_sentences(&self, prompt: &Prompt) -> Vec<(Utterance, Option<Clip>)> {
-        let Some((natural, whole)) = self.in_natural_voice(prompt) else { return Vec::new() };
-        if let Some(clip) = natural.clips.get(&whole) {
-            return vec![(whole, Some(clip))];
-        }
-        let sentences = split(&whole);
-        let clips = natural.ready(&sentences, self.engine.voice(&whole.language).is_none()).await;
-        sentences.into_iter().zip(clips).collect()
-    }
-
-    /// One clip of the sentences, with the fallback for those that have none.
-    async fn joined(
-        &self,
-        prompt: &Prompt,
-        sentences: Vec<(Utterance, Option<Clip>)>,
-    ) -> Result<Clip, PromptError> {
-        let missing = sentences.iter().filter(|(_, clip)| clip.is_none()).count();
-        self.fallbacks.fetch_add(missing as u64, Ordering::Relaxed);
-        if missing == sentences.len() {
-            return self.plain(prompt).await;
-        }
-        if let [(_, Some(clip))] = sentences.as_slice() {
-            return Ok(clip.clone());
-        }
-        let engine = sentences[0].0.engine.clone();
-        let mut samples = Vec::new();
-        for (Utterance { language, text, .. }, clip) in sentences {
-            let clip = match clip {
-                Some(clip) => clip,
-                None => self.plain(&Prompt::Text { language, text }).await?,
-            };
-            samples.extend_from_slice(clip.pcm());
-        }
-        let clip = Clip::from_pcm(&samples).map_err(PromptError::Spoken)?;
-        // A clip keeps its encoded frames, so later calls should share it.
-        if let Some((natural, whole)) = self.in_natural_voice(prompt)
-            && missing == 0
-            && whole.engine == engine
-        {
-            natural.clips.put(&whole, &clip);
-        }
-        Ok(clip)
+    async fn parts(&self, prompt: &Prompt) -> Option<Parts<'_>> {
+        let (natural, whole) = self.in_natural_voice(prompt)?;
+        Some(Parts::of(natural, whole).await)
     }
 
     /// The clip of a file, or of a text in the fallback.
@@ -308,7 +294,7 @@ impl PromptStore {
                     return Err(PromptError::NoVoice { language: language.clone() });
                 };
                 let key = Key::Text { voice: voice.to_owned(), text: text.clone() };
-                self.made(&key, self.speak(voice, text)).await
+                self.made(&key, self.speak(voice, &with_line_stops(text))).await
             }
             // The node reads recordings.
             Prompt::Voicemail(id) => Err(PromptError::BadName { name: id.to_string() }),
@@ -394,11 +380,6 @@ impl PromptStore {
             Err(source) => Err(PromptError::File { path, source }),
         }
     }
-}
-
-fn split(whole: &Utterance) -> Vec<Utterance> {
-    let sentences = sentences(&whole.text).into_iter();
-    sentences.map(|text| Utterance { text: text.to_owned(), ..whole.clone() }).collect()
 }
 
 /// The WAV files below a folder, as flows name them: relative, with `/` between folders.

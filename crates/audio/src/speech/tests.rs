@@ -102,7 +102,8 @@ async fn the_prompts_of_a_flow_are_there_before_its_first_call() {
     let store = PromptStore::new(tempfolder("warm"), engine.clone(), None);
     let gone = Prompt::File("gone.wav".into());
     assert_eq!(store.warm([text("one"), gone, text("two"), text("one")]).await, 1);
-    assert!(store.clips(&[text("one"), text("two")]).await.iter().all(Result::is_ok));
+    let (clips, errors) = store.clips(&[text("one"), text("two")], &|_| false).await;
+    assert_eq!((clips.len(), errors.len()), (2, 0));
     assert_eq!(engine.spoken.load(Ordering::SeqCst), 2);
 }
 

@@ -44,6 +44,8 @@ pub(super) struct Performer {
     began: Option<Instant>,
     /// When its prompts began.
     played: Option<Instant>,
+    /// Those that are still being rendered, or wait for their turn.
+    coming: Option<prompts::Coming>,
     /// Why one of them could not be played.
     unplayed: Option<String>,
     /// How often the prompts of this action have begun again.
@@ -100,6 +102,7 @@ impl Default for Performer {
             from_ms: 0,
             began: None,
             played: None,
+            coming: None,
             unplayed: None,
             restarts: 0,
             listener: None,
@@ -187,7 +190,7 @@ impl State {
         // The keys of a secret stay behind with the former node, so its question starts again.
         self.performer.from_ms = if resumes && !self.performer.is_secret() { heard_ms } else { 0 };
         (self.performer.began, self.performer.played) = (Some(Instant::now()), None);
-        self.performer.unplayed = None;
+        (self.performer.unplayed, self.performer.coming) = (None, None);
         let from_ms = self.performer.from_ms;
         tracing::debug!(call = %self.id, epoch = self.epoch, seq, resumes, from_ms, "performs");
         self.drop_leading_hash();
@@ -312,7 +315,7 @@ impl State {
             }
             PortEvent::Played { seq, .. } => {
                 if seq == self.performer.playing() {
-                    self.prompts_ended();
+                    self.clips_ended();
                 }
             }
             PortEvent::Quiet { key, ms } => self.is_quiet(LegNumber(key.leg), ms),
@@ -516,6 +519,7 @@ impl State {
 
     fn report(&mut self, result: IvrResult) {
         (self.performer.stage, self.performer.listener) = (Stage::Idle, None);
+        self.performer.coming = None;
         self.performer.generation += 1;
         let (call, seq) = (self.id, self.performer.seq);
         let result = self.performer.with_unplayed(result);

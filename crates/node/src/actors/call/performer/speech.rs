@@ -73,7 +73,8 @@ impl Performer {
         let at_ms = self.progress(self.seq, now).unwrap_or(0);
         let moment = if let Stage::Playing { clips, .. } = &self.stage {
             let question_ms: u32 = clips.iter().rev().skip(1).map(Clip::ms).sum();
-            if at_ms < question_ms { Moment::Before } else { Moment::During }
+            let is_before = at_ms < question_ms || self.coming.is_some();
+            if is_before { Moment::Before } else { Moment::During }
         } else if matches!(self.stage, Stage::Collecting { .. }) {
             Moment::After
         } else {
@@ -282,6 +283,9 @@ impl State {
                 self.performer.from_ms = listener.began_at_ms.saturating_sub(REWIND_MS);
                 self.performer.played = Some(Instant::now());
                 self.performer.restarts += 1;
+                if let Some(coming) = &mut self.performer.coming {
+                    coming.is_awaited = false;
+                }
                 self.performer.stage =
                     Stage::Playing { clips, barge_in: true, digits: Some(digits) };
             }
