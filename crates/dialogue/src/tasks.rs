@@ -7,6 +7,7 @@ use tandem_center::flow::{
     secret,
 };
 use tandem_center::version::NEWEST;
+use tandem_speech_text::with_line_stops;
 use tandem_understanding::cues::mentions;
 
 use crate::slots::is_identifier;
@@ -234,7 +235,8 @@ impl Turn<'_> {
                 variables.set_text(&slot.name, &shown, NEWEST);
             }
         }
-        wording.render(self.language, &variables)
+        let text = wording.render(self.language, &variables);
+        if self.situation.is_voice { with_line_stops(&text) } else { text }
     }
 
     pub(crate) fn end_task(&mut self, is_completed: bool) {

@@ -36,8 +36,8 @@ fn the_lines_of_a_bot_and_a_new_answer_are_rendered_without_a_call() {
     "#;
     let (_node, admin) = node_with("127.0.33.37", &[("bot", flow)], &more);
     let renders = |text: &str| while texts.recv_timeout(A_MINUTE).expect(text) != text {};
-    renders("Ask me,");
     renders("seven.");
+    renders("Ask me,");
     add_article(&admin);
     renders("From nine to five.");
 }

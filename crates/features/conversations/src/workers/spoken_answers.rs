@@ -81,12 +81,21 @@ async fn render_all(node: &Weak<dyn Host>, published: &Published) -> anyhow::Res
     let flows = published.flows.clone();
     let lines = tokio::task::spawn_blocking(move || fixed_lines(&flows)).await?;
     let mut bytes = 0;
+    let mut pieces = Vec::new();
     for (language, lines) in &lines {
-        for line in lines.iter().chain(&store.number_words(language)) {
-            if bytes < bytes_max {
-                bytes += store.keep_pieces(language, line).await?;
-            }
+        let all =
+            [store.number_words(language), lines.clone(), store.rare_words(language)].concat();
+        pieces.extend(all.into_iter().enumerate().map(|(rank, piece)| (rank, language, piece)));
+    }
+    // The languages take turns, each with its most used pieces first.
+    pieces.sort();
+    for (_, language, piece) in &pieces {
+        if bytes < bytes_max {
+            bytes += store.keep_pieces(language, piece).await?;
         }
+    }
+    if bytes > 0 && bytes < bytes_max {
+        tracing::info!(pieces = pieces.len(), bytes, "the bot's lines are rendered");
     }
     for &(number, _, ref written_in) in &published.articles {
         for language in lines.keys() {
@@ -118,8 +127,8 @@ async fn render_all(node: &Weak<dyn Host>, published: &Published) -> anyhow::Res
 }
 
 /// By the languages in which bots speak. A flow that cannot be read is reported where it is loaded.
-fn fixed_lines(flows: &BTreeMap<FlowName, Arc<str>>) -> BTreeMap<String, BTreeSet<String>> {
-    let mut lines = BTreeMap::<String, BTreeSet<String>>::new();
+fn fixed_lines(flows: &BTreeMap<FlowName, Arc<str>>) -> BTreeMap<String, Vec<String>> {
+    let mut lines = BTreeMap::<String, Vec<String>>::new();
     for flow in flows.iter().filter_map(|(name, text)| Flow::parse(name, text).ok()).map(Arc::new) {
         let fixed = flow.speech.as_ref().and_then(|speech| speech.language.as_fixed());
         let languages = fixed.map_or_else(|| vec!["en", "zh"], |language| vec![language]);
@@ -128,6 +137,10 @@ fn fixed_lines(flows: &BTreeMap<FlowName, Arc<str>>) -> BTreeMap<String, BTreeSe
                 lines.entry((*language).to_owned()).or_default().extend(bot.fixed_lines(language));
             }
         }
+    }
+    for lines in lines.values_mut() {
+        let mut seen = BTreeSet::new();
+        lines.retain(|line| seen.insert(line.clone()));
     }
     lines
 }
