@@ -5,6 +5,7 @@ import socket
 import struct
 import time
 from collections import deque
+from functools import partial
 from threading import Thread
 from typing import Any
 
@@ -26,6 +27,21 @@ def bound() -> socket.socket:
     udp.bind(("127.0.0.1", 0))
     udp.settimeout(10)
     return udp
+
+
+def wait_for_voice(node: Node, seconds: float = 3600) -> None:
+    """Waits until the flows' prompts and the bot's lines are rendered. It needs models with voices."""
+    for line in ("the flows' prompts are rendered", "the bot's lines are rendered"):
+        wait(line, partial(is_logged, node, line), seconds)
+
+
+def is_logged(node: Node, line: str) -> bool:
+    return line in node.log.read_text(errors="replace")
+
+
+def espeak_prompts(node: Node) -> int:
+    """The prompts that callers have heard in espeak-ng although the node has a natural voice."""
+    return node.log.read_text(errors="replace").count("a prompt is not heard in the natural voice")
 
 
 class Call:
@@ -101,13 +117,21 @@ class Call:
         own = "".join(line for line in lines if f"plays call={self.id} " in line)
         return re.findall(r'text: "((?:[^"\\]|\\.)*)"', own)
 
+    def is_rendering(self) -> bool:
+        """Whether a silence is only the wait for the rest of a turn."""
+        log = self.node.log.read_text(errors="replace")
+        states = re.findall(rf"(?:plays|has audio) call={self.id} (is_partial=false)?", log)
+        return bool(states) and not states[-1]
+
     def listen(self, since: float) -> str:
         """Waits until the bot has spoken and paused, and returns its words."""
         wait("an answer", lambda: self.sounds and self.sounds[-1] > since)
         for _ in range(360):
+            was_rendering = self.is_rendering()
             time.sleep(0.5)
             self.is_handed_over = bool(self.view().get("queue"))
-            if self.is_handed_over or time.monotonic() - self.sounds[-1] > PAUSE_SECONDS:
+            has_paused = time.monotonic() - self.sounds[-1] > PAUSE_SECONDS
+            if self.is_handed_over or has_paused and not was_rendering and not self.is_rendering():
                 new = self.prompts()[self.seen :]
                 self.seen += len(new)
                 return "\n".join(new)
