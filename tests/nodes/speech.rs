@@ -5,6 +5,7 @@
 mod announcements;
 mod complaint;
 mod dialogues;
+mod embedding;
 mod findings;
 mod latency;
 mod listening;

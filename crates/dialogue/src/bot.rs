@@ -1,5 +1,6 @@
 //! A `bot` step with its tasks, ready to take turns.
 
+use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::Arc;
 
@@ -8,19 +9,25 @@ use tandem_center::flow::{
 };
 use tandem_understanding::classifier::Classifier;
 use tandem_understanding::danger::Detector;
+use tandem_understanding::embedding::Embedding;
+use tandem_understanding::subjects::Subjects;
 use tandem_understanding::values::mask_secrets;
 
 use crate::turn::Turn;
 use crate::{Outcome, Situation, TaskMatch, slots};
 
 /// Making one trains its classifiers, so keep it for as long as the flow stays the same.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Bot {
     pub(crate) flow: Arc<Flow>,
     pub(crate) step: BotStep,
     /// In the order of the step's tasks. A title counts as an example.
     examples: Vec<Vec<String>>,
     classifier: Classifier,
+    /// For whole messages. Their clauses have no embeddings.
+    with_embeddings: Option<Classifier>,
+    /// Those that its tasks name.
+    pub(crate) subjects: Subjects,
     pub(crate) danger: Detector,
 }
 
@@ -37,7 +44,34 @@ impl Bot {
         let ordinary = step.tasks.iter().filter_map(|id| flow.task(id)).filter(|of| !of.urgent);
         let danger =
             Detector::with_ordinary(ordinary.flat_map(|of| &of.examples).map(String::as_str));
-        Some(Self { classifier: Classifier::train(&examples), danger, flow, step, examples })
+        let tasks = step.tasks.iter().filter_map(|id| flow.task(id));
+        let choices = tasks.clone().flat_map(|of| &of.slots).flat_map(|of| &of.choices);
+        let names = (choices.flat_map(|of| slots::all_languages(&of.label)))
+            .chain(tasks.flat_map(|of| of.keywords.iter().cloned()));
+        let subjects =
+            Subjects::of(&Vec::from_iter(examples.concat().into_iter().chain(names)).join("\n"));
+        let (classifier, with_embeddings) = (Classifier::train(&examples), None);
+        Some(Self { flow, step, examples, classifier, with_embeddings, subjects, danger })
+    }
+
+    /// What [`Self::with_embeddings`] needs.
+    #[must_use]
+    pub fn examples_to_embed(&self) -> Vec<String> {
+        Classifier::texts_to_embed(&self.examples)
+    }
+
+    /// The same bot, which also understands [`Situation::embedding`].
+    #[must_use]
+    pub fn with_embeddings(&self, embeddings: &HashMap<String, Embedding>) -> Self {
+        let with_embeddings = Some(Classifier::train_with(&self.examples, embeddings));
+        Self { with_embeddings, ..self.clone() }
+    }
+
+    /// The customer's words without secrets, if there are any.
+    #[must_use]
+    pub fn text_to_embed(&self, input: &BotInput) -> Option<String> {
+        let (BotInput::Entered { text } | BotInput::Said { text, .. }) = input else { return None };
+        text.contains(char::is_alphabetic).then(|| self.masked(text))
     }
 
     /// The reaction to an input. The same input in the same situation gets the same one.
@@ -131,12 +165,21 @@ impl Bot {
     }
 
     /// The three nearest tasks, the best first.
-    pub(crate) fn rank(&self, text: &str, is_spoken: bool) -> Vec<TaskMatch> {
-        let ranked = self.classifier.rank(text, is_spoken).into_iter().take(3);
-        ranked
+    pub(crate) fn rank(
+        &self,
+        (text, embedding): (&str, Option<&Embedding>),
+        is_spoken: bool,
+    ) -> Vec<TaskMatch> {
+        let ranked = match self.with_embeddings.as_ref().filter(|_| embedding.is_some()) {
+            Some(classifier) => classifier.rank_with((text, embedding), is_spoken),
+            None => self.classifier.rank(text, is_spoken),
+        };
+        (ranked.into_iter().take(3))
             .map(|of| TaskMatch {
                 task: self.step.tasks[of.class].clone(),
                 score: of.score,
+                is_example: of.is_example,
+                fit: of.fit,
                 example: self.examples[of.class].get(of.example).cloned().unwrap_or_default(),
             })
             .collect()

@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::flow::{BotTurn, Variables};
+use tandem_understanding::embedding::Embedding;
+use tandem_understanding::subjects::Subjects;
 
 /// Everything about a turn but its input.
 #[derive(Clone, Copy)]
@@ -22,12 +24,21 @@ pub struct Situation<'a> {
     pub library: &'a dyn Library,
     /// What a language model made of the input.
     pub proposal: Option<&'a Proposal>,
+    /// That of [`crate::Bot::text_to_embed`].
+    pub embedding: Option<&'a Embedding>,
 }
 
 /// The published, public articles.
 pub trait Library {
     /// At most three, the best first. `topic` is the article that was told last, which a follow-up question refers to.
-    fn search(&self, question: &str, language: &str, topic: Option<i64>) -> Vec<ArticleMatch>;
+    fn search(
+        &self,
+        question: (&str, Option<&Embedding>),
+        language: &str,
+        topic: Option<i64>,
+    ) -> Vec<ArticleMatch>;
+    /// Those that an article and its phrasings name.
+    fn subjects(&self, article: i64) -> Subjects;
     /// What to offer a customer who has not asked yet.
     fn topics(&self, language: &str) -> Vec<ArticleMatch>;
     /// Nothing unless customers may read it now.
@@ -35,7 +46,7 @@ pub trait Library {
 }
 
 /// An article that a question may mean.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct ArticleMatch {
     /// Its number.
     pub article: i64,
@@ -43,6 +54,9 @@ pub struct ArticleMatch {
     pub title: String,
     /// Whether it may be told without asking.
     pub is_sure: bool,
+    /// On the scale of [`TaskMatch::fit`].
+    #[serde(skip)]
+    pub score: f32,
 }
 
 /// A published article as plain text.
@@ -114,6 +128,8 @@ pub struct Explanation {
     pub asks: Option<String>,
     /// Whether a language model's proposal was used.
     pub by_model: bool,
+    /// Whether the sentence embedding was used beside the words.
+    pub by_embedding: bool,
 }
 
 /// A task that a sentence may mean.
@@ -125,4 +141,10 @@ pub struct TaskMatch {
     pub score: f32,
     /// Its example that is most like the sentence.
     pub example: String,
+    /// Whether the sentence is that example.
+    #[serde(skip)]
+    pub is_example: bool,
+    /// What it competes with against articles.
+    #[serde(skip)]
+    pub fit: f32,
 }

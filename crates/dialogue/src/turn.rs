@@ -8,6 +8,7 @@ use tandem_center::flow::{
 };
 use tandem_understanding::cues::{Cues, language_of, ordinal};
 use tandem_understanding::danger::Danger;
+use tandem_understanding::embedding::Embedding;
 
 use crate::command::Command;
 use crate::state::{Frame, Pending, State};
@@ -36,6 +37,8 @@ pub(crate) struct Turn<'a> {
     pub(crate) language: &'static str,
     /// The customer's words.
     pub(crate) text: String,
+    /// The words that the situation's embedding stands for.
+    embedded: Option<String>,
     pub(crate) is_question: bool,
     pub(crate) danger: Danger,
     /// The urgent tasks whose hazard the customer denies.
@@ -83,6 +86,7 @@ impl<'a> Turn<'a> {
             keys_only: state.deaf_turns >= DEAF_TURNS_MAX,
             state,
             text: String::new(),
+            embedded: None,
             is_question: false,
             danger: Danger::Absent,
             denied_tasks: Vec::new(),
@@ -100,7 +104,7 @@ impl<'a> Turn<'a> {
             feedback: Vec::new(),
             article: None,
             sms: None,
-            why: Explanation::default(),
+            why: Explanation { by_embedding: situation.embedding.is_some(), ..Default::default() },
         }
     }
 
@@ -185,6 +189,7 @@ impl<'a> Turn<'a> {
         if self.situation.is_voice && self.asked_slot().is_some() {
             self.text.retain(|of| !"?？".contains(of));
         }
+        self.embedded.get_or_insert_with(|| self.text.clone());
         // An address or a short "cancel" in the other language does not change that of a task.
         let is_detail = self.asked_slot().is_some()
             || self.has_asked_about_danger()
@@ -192,6 +197,11 @@ impl<'a> Turn<'a> {
         if !self.situation.is_voice && !is_detail {
             self.language = language_of(&self.text).unwrap_or(self.language);
         }
+    }
+
+    /// Only the whole input has one.
+    pub(crate) fn embedding_of(&self, text: &str) -> Option<&'a Embedding> {
+        self.situation.embedding.filter(|_| self.embedded.as_deref() == Some(text))
     }
 
     fn enter(&mut self, text: &str) -> Vec<Command> {

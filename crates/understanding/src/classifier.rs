@@ -3,14 +3,20 @@
 //! Each class has a linear support vector machine without a bias, trained to give its own examples 1 and all others 0 or less.
 //! Scores do not add up to 1: a sentence of unknown words gets 0 in every class, so fixed thresholds can reject it. The everyday
 //! sentences in `background.txt` count against every class, which teaches even a single one that "I want to" means nothing.
+//!
+//! Sentence embeddings, if there are any, join the words in the same machines. Alone they would be worse, above all in Chinese.
 
 mod features;
+mod kernel;
 #[cfg(test)]
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use features::Token;
+use kernel::Kernel;
+
+use crate::embedding::Embedding;
 
 /// From this score on, a class may be taken without asking, if it also leads by [`LEAD`].
 pub const SURE: f32 = 0.3;
@@ -34,6 +40,16 @@ const SHORT_SENTENCE: f32 = 8.0;
 /// What a sentence scores with its homophones replaced, beside one that has the examples' characters.
 const RESPELLED: f32 = 0.85;
 
+/// Examples whose embeddings count, shared equally among the classes. Training takes four bytes for each pair of them.
+const EMBEDDED_MAX: usize = 2_500;
+
+/// Embeddings make fewer mistakes at the same score, so their scores are raised to meet the same thresholds.
+const WITH_EMBEDDING: f32 = 1.1;
+
+/// What turns a score into [`Match::fit`]: a factor with an embedding, and a constant without.
+const FIT_FACTOR: f32 = 0.75;
+const FIT_BY_WORDS: f32 = 0.2;
+
 /// Feature numbers with their values, in the order of the numbers.
 type Vector = Vec<(usize, f32)>;
 
@@ -46,6 +62,10 @@ pub struct Match {
     pub score: f32,
     /// The position of the class's example that is most like the sentence.
     pub example: usize,
+    /// Whether the sentence is that example.
+    pub is_example: bool,
+    /// The score on the scale of articles' scores.
+    pub fit: f32,
 }
 
 /// A trained classifier. The same examples always give the same scores.
@@ -59,12 +79,33 @@ pub struct Classifier {
     examples: Vec<Vec<Vector>>,
     /// By class.
     weights: Vec<Vector>,
+    embeddings: Vec<Embedding>,
+    /// By class: the weights of the kernels with `embeddings`, and the mean of its examples' embeddings.
+    meanings: Vec<(Vector, Option<Embedding>)>,
 }
 
 impl Classifier {
     /// Learns from the examples of each class, which may mix English and Chinese.
     #[must_use]
     pub fn train(classes: &[Vec<String>]) -> Self {
+        Self::train_with(classes, &HashMap::new())
+    }
+
+    /// The texts whose embeddings [`Self::train_with`] can use.
+    #[must_use]
+    pub fn texts_to_embed(classes: &[Vec<String>]) -> Vec<String> {
+        let share = EMBEDDED_MAX / classes.len().max(1);
+        // Examples are usually sorted by language, so a share is spread over all of them.
+        let of_class = |all: &Vec<String>| {
+            Vec::from_iter(all.iter().step_by(all.len().div_ceil(share.max(1)).max(1)).cloned())
+        };
+        let background = background().filter(|_| !classes.is_empty()).map(str::to_owned);
+        classes.iter().flat_map(of_class).chain(background).collect()
+    }
+
+    /// Also learns from embeddings. Such a classifier needs one for each sentence that it ranks.
+    #[must_use]
+    pub fn train_with(classes: &[Vec<String>], embeddings: &HashMap<String, Embedding>) -> Self {
         let mut trained = Self::default();
         if classes.is_empty() {
             return trained;
@@ -75,32 +116,49 @@ impl Classifier {
             examples.iter().flatten().for_each(|clause| trained.learn_spellings(clause));
             groups.push(examples.iter().map(|clauses| features::of(clauses)).collect());
         }
-        let background = include_str!("classifier/background.txt").lines();
-        groups.extend(background.map(|text| vec![features::of(&features::clauses(text))]));
+        groups.extend(background().map(|text| vec![features::of(&features::clauses(text))]));
         trained.vocabulary = vocabulary(&groups);
 
         let mut examples: Vec<Vec<Vector>> = groups
             .iter()
             .map(|group| group.iter().map(|of| trained.vector(of)).collect())
             .collect();
-        let mut background = examples.split_off(classes.len()).concat();
-        background.retain(|sentence| {
+        let mut others =
+            Vec::from_iter(background().zip(examples.split_off(classes.len()).concat()));
+        others.retain(|(_, sentence)| {
             let dense = trained.dense(sentence);
             let likeness = |of: &Vector| dot(of, &dense) / (square(of) * square(sentence)).sqrt();
             !examples.iter().flatten().any(|of| likeness(of) > BACKGROUND_LIKENESS_MAX)
         });
-        let rows: Vec<(usize, &Vector)> = (examples.iter().chain([&background]).enumerate())
+        let (other_texts, others): (Vec<_>, Vec<_>) = others.into_iter().unzip();
+        let texts = classes.iter().flatten().map(String::as_str).chain(other_texts);
+        let kernel = Kernel::new(texts.map(|text| embeddings.get(text).cloned()));
+        let rows: Vec<(usize, &Vector)> = (examples.iter().chain([&others]).enumerate())
             .flat_map(|(class, vectors)| vectors.iter().map(move |vector| (class, vector)))
             .collect();
-        let size = trained.vocabulary.len();
-        trained.weights = (0..classes.len()).map(|class| fit(&rows, class, size)).collect();
-        trained.examples = examples;
+        for (class, texts) in classes.iter().enumerate() {
+            let [weights, of_kernels] = fit((&rows, &kernel), class, trained.vocabulary.len());
+            let mean = Embedding::mean(texts.iter().filter_map(|text| embeddings.get(text)));
+            trained.weights.push(weights);
+            trained.meanings.push((of_kernels, mean));
+        }
+        (trained.examples, trained.embeddings) = (examples, kernel.embeddings);
         trained
     }
 
     /// Every class that has examples, the best first. In spoken Chinese, a homophone counts almost as the word itself.
     #[must_use]
     pub fn rank(&self, text: &str, is_spoken: bool) -> Vec<Match> {
+        self.rank_with((text, None), is_spoken)
+    }
+
+    /// The same with the sentence's embedding.
+    #[must_use]
+    pub fn rank_with(
+        &self,
+        (text, embedding): (&str, Option<&Embedding>),
+        is_spoken: bool,
+    ) -> Vec<Match> {
         let clauses = features::clauses(text);
         let mut scores = self.sentence_scores(&clauses);
         if is_spoken {
@@ -109,21 +167,46 @@ impl Classifier {
                 *score = score.max(RESPELLED * other);
             }
         }
+        if let Some(embedding) = embedding {
+            let (kernels, factor) =
+                (kernel::between(embedding, &self.embeddings), substance(&clauses));
+            for (score, (weights, _)) in scores.iter_mut().zip(&self.meanings) {
+                *score = WITH_EMBEDDING * (*score + factor * dot(weights, &kernels));
+            }
+        }
         // Among many classes, an off-topic sentence is more likely to resemble one by chance.
         let discount = (4.0 / scores.len().max(4) as f32).powf(0.15);
         let vector = self.vector(&features::of(&clauses));
         let dense = self.dense(&vector);
         let of_class = |(class, examples): (usize, &Vec<Vector>)| {
             // What an administrator has entered as an example must work, whatever the other examples say.
-            if let Some(example) = examples.iter().position(|of| !of.is_empty() && *of == vector) {
-                return Some(Match { class, score: 1.0, example });
-            }
+            let same = examples.iter().position(|of| !of.is_empty() && *of == vector);
             let likeness = examples.iter().map(|of| dot(of, &dense)).enumerate();
-            let (example, _) = likeness.rev().max_by(|a, b| a.1.total_cmp(&b.1))?;
-            Some(Match { class, score: (scores[class] * discount).clamp(0.0, 1.0), example })
+            let (likest, _) = likeness.rev().max_by(|a, b| a.1.total_cmp(&b.1))?;
+            let score =
+                if same.is_some() { 1.0 } else { (scores[class] * discount).clamp(0.0, 1.0) };
+            let fit = match embedding.zip(self.meanings[class].1.as_ref()) {
+                Some((own, mean)) => FIT_FACTOR * score + own.bonus(mean),
+                None => score + FIT_BY_WORDS,
+            };
+            Some(Match {
+                class,
+                score,
+                example: same.unwrap_or(likest),
+                is_example: same.is_some(),
+                fit,
+            })
         };
         let mut matches: Vec<_> = self.examples.iter().enumerate().filter_map(of_class).collect();
-        matches.sort_by(|a, b| b.score.total_cmp(&a.score));
+        matches.sort_by(|a, b| b.is_example.cmp(&a.is_example).then(b.score.total_cmp(&a.score)));
+        // With an embedding, another class can score as much as the one that has this very example.
+        if let [first, others @ ..] = &mut matches[..]
+            && first.is_example
+        {
+            for other in others.iter_mut().filter(|of| !of.is_example) {
+                other.score = other.score.min(1.0 - 2.0 * LEAD);
+            }
+        }
         matches
     }
 
@@ -141,8 +224,7 @@ impl Classifier {
 
     fn scores(&self, clauses: &[Vec<Token>]) -> Vec<f32> {
         let dense = self.dense(&self.vector(&features::of(clauses)));
-        let says_something = clauses.iter().flatten().any(|token| !token.is_common());
-        let factor = if says_something { 1.0 } else { 0.5 };
+        let factor = substance(clauses);
         self.weights.iter().map(|weights| factor * dot(weights, &dense)).collect()
     }
 
@@ -190,6 +272,15 @@ impl Classifier {
     }
 }
 
+fn background() -> impl Iterator<Item = &'static str> {
+    include_str!("classifier/background.txt").lines()
+}
+
+/// A sentence of common words alone counts for half.
+fn substance(clauses: &[Vec<Token>]) -> f32 {
+    if clauses.iter().flatten().all(Token::is_common) { 0.5 } else { 1.0 }
+}
+
 /// Numbers the features. One that only a single group has gets the rarity 1, however many of its sentences have it.
 fn vocabulary(groups: &[Vec<BTreeMap<String, f32>>]) -> HashMap<String, (usize, f32)> {
     let mut counts: BTreeMap<&String, f32> = BTreeMap::new();
@@ -202,22 +293,35 @@ fn vocabulary(groups: &[Vec<BTreeMap<String, f32>>]) -> HashMap<String, (usize, 
     numbered.map(|(number, (name, count))| (name.clone(), (number, rarity(count)))).collect()
 }
 
-/// The weights of one class, by dual coordinate descent on the squared hinge loss (Hsieh et al., ICML 2008).
-fn fit(rows: &[(usize, &Vector)], class: usize, features: usize) -> Vector {
+/// One class's weights of features and of kernels, by dual coordinate descent on the squared hinge loss (Hsieh et al., ICML 2008).
+fn fit(
+    (rows, kernel): (&[(usize, &Vector)], &Kernel),
+    class: usize,
+    features: usize,
+) -> [Vector; 2] {
     let (mut weights, mut duals) = (vec![0.0; features], vec![0.0_f32; rows.len()]);
+    // For each embedding: the weight of its kernel, and what all kernels add to its score.
+    let [mut of_kernels, mut added] = [(); 2].map(|()| vec![0.0; kernel.embeddings.len()]);
     for step in 0..EPOCHS * rows.len() {
         // A prime stride mixes the classes, which converges faster than taking them in turn.
         let at = step * 104_729 % rows.len();
         let (label, vector) = rows[at];
         let (sign, target) = if label == class { (1.0, 1.0) } else { (-1.0, 0.0) };
-        let gradient = sign * (target - dot(vector, &weights)) - REGULARISATION * duals[at];
+        let row = kernel.row(at);
+        let (meant, own) = row.map_or((0.0, 0.0), |(place, all)| (added[place], all[place]));
+        let gradient = sign * (target - dot(vector, &weights) - meant) - REGULARISATION * duals[at];
         if gradient > 0.0 || duals[at] > 0.0 {
-            let change = (gradient / (square(vector) + REGULARISATION)).max(-duals[at]);
+            let change = (gradient / (square(vector) + own + REGULARISATION)).max(-duals[at]);
+            if let Some((place, all)) = row {
+                of_kernels[place] += sign * change;
+                added.iter_mut().zip(all).for_each(|(sum, value)| *sum += sign * change * value);
+            }
             duals[at] += change;
             vector.iter().for_each(|(number, value)| weights[*number] += sign * change * value);
         }
     }
-    weights.into_iter().enumerate().filter(|(_, weight)| weight.abs() > 1e-4).collect()
+    [weights, of_kernels]
+        .map(|all: Vec<f32>| all.into_iter().enumerate().filter(|of| of.1.abs() > 1e-4).collect())
 }
 
 fn dot(vector: &Vector, dense: &[f32]) -> f32 {

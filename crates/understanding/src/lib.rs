@@ -6,8 +6,10 @@
 pub mod classifier;
 pub mod cues;
 pub mod danger;
+pub mod embedding;
 mod numerals;
 mod sentence;
+pub mod subjects;
 pub mod synonyms;
 #[cfg(test)]
 mod tests;

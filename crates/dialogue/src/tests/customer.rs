@@ -8,6 +8,8 @@ use tandem_center::flow::{
     self, Action, BotInput, Context, Flow, IvrResult, Next, Variables, secret,
 };
 use tandem_sales as _;
+use tandem_understanding::embedding::Embedding;
+use tandem_understanding::subjects::Subjects;
 
 use crate::{Article, ArticleMatch, Bot, Library, Outcome, Proposal, Situation};
 
@@ -17,12 +19,18 @@ const RULES: i64 = 2;
 struct Articles;
 
 impl Library for Articles {
-    fn search(&self, question: &str, _: &str, _: Option<i64>) -> Vec<ArticleMatch> {
+    fn search(
+        &self,
+        (question, _): (&str, Option<&Embedding>),
+        _: &str,
+        _: Option<i64>,
+    ) -> Vec<ArticleMatch> {
         let known = [
             ("open", HOURS, true),
             ("几点", HOURS, true),
             ("Sunday", HOURS, false),
             ("rules", RULES, true),
+            ("barrier", RULES, true),
         ];
         let found = known.into_iter().filter(|of| question.contains(of.0));
         found
@@ -30,8 +38,13 @@ impl Library for Articles {
                 article,
                 title: self.read(article).unwrap().title,
                 is_sure,
+                score: if is_sure { 1.0 } else { 0.45 },
             })
             .collect()
+    }
+
+    fn subjects(&self, article: i64) -> Subjects {
+        Subjects::of(&self.read(article).unwrap().text)
     }
 
     fn topics(&self, _: &str) -> Vec<ArticleMatch> {
@@ -169,6 +182,7 @@ impl Customer {
             can_sms: self.can_sms,
             library: &Articles,
             proposal: self.proposal.as_ref(),
+            embedding: None,
         };
         self.bot.turn(input, situation)
     }

@@ -1,5 +1,6 @@
 //! Whole dialogues. Today is Tuesday, 5 January 2027.
 
+mod choice;
 mod customer;
 mod danger;
 

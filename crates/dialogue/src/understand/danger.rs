@@ -99,7 +99,7 @@ impl Turn<'_> {
     pub(super) fn find_denied_tasks(&self) -> Vec<String> {
         let Some(rest) = without_denials(&self.text) else { return Vec::new() };
         let is_voice = self.situation.is_voice;
-        let best = self.bot.rank(&rest, is_voice).into_iter().next();
+        let best = self.bot.rank((&rest, None), is_voice).into_iter().next();
         let best = best.filter(|of| of.score >= POSSIBLE.midpoint(SURE)).map(|of| of.task);
         let denied = self.bot.tasks().filter(|(id, task)| {
             let mut phrases = task.keywords.iter().chain(&task.examples);

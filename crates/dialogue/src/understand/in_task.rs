@@ -181,8 +181,12 @@ impl Turn<'_> {
     fn search_with_task(&mut self) {
         let Some((_, task)) = self.current().filter(|_| weight(&self.text) >= 6) else { return };
         let question = format!("{} {}", self.render(&task.title), self.text);
-        let found =
-            self.situation.library.search(&question, self.language, None).into_iter().next();
+        let found = self
+            .situation
+            .library
+            .search((&question, None), self.language, None)
+            .into_iter()
+            .next();
         let is_new = |of: &crate::ArticleMatch| {
             self.why.articles.iter().all(|known| known.article != of.article)
         };

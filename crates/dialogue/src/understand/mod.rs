@@ -179,7 +179,7 @@ impl Turn<'_> {
 
     /// The nearest tasks, without those that the customer denies.
     fn rank(&self, text: &str) -> Vec<TaskMatch> {
-        let mut ranked = self.bot.rank(text, self.situation.is_voice);
+        let mut ranked = self.bot.rank((text, self.embedding_of(text)), self.situation.is_voice);
         ranked.retain(|of| !self.denied_tasks.contains(&of.task));
         ranked
     }

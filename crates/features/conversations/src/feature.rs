@@ -169,6 +169,9 @@ impl Service for Conversations {
             Worker::new("spoken_answers", Place::Serving, |node| {
                 Box::pin(workers::spoken_answers::render(node))
             }),
+            Worker::new("embeddings", Place::Serving, |node| {
+                Box::pin(workers::embeddings::learn(node))
+            }),
             Worker::new("fax", Place::Outbound, |node| Box::pin(workers::fax::run(node))),
         ]
     }

@@ -3,6 +3,7 @@
 //! Only what is published, valid and in a public library is ever named.
 
 mod follow_ups;
+mod meanings;
 mod scoring;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,7 +16,8 @@ use tandem_store::{Failure, Transaction, all, matching};
 
 use super::search::{CHARACTERS_MAX, Found, SearchScope, words_of};
 use super::{notes, terms};
-pub use follow_ups::follow_up;
+pub use follow_ups::{follow_up, scored_follow_up};
+pub use meanings::{ArticleEmbeddings, Meaning, texts, versions};
 
 /// Articles that are offered.
 const OFFERED: usize = 3;
@@ -26,6 +28,9 @@ const SHORTLISTED: usize = 30;
 /// The best article is said at once if it has this score, and the next has at most this share of it.
 const SURE: f32 = 0.6;
 const RUNNER_UP_SHARE: f32 = 0.7;
+
+/// With embeddings, scores are higher, and the next must be this much behind.
+const LEAD_BY_MEANING: f32 = 0.2;
 
 /// It must also contain this share of the question. In a small library, one shared word is enough to lead.
 const SURE_COVERAGE: f32 = 0.3;
@@ -117,8 +122,8 @@ pub(crate) fn nearest(
 ) -> anyhow::Result<Vec<Candidate>> {
     let question = shortened(question);
     let enough = if is_for_agent { NEAR_ENOUGH_FOR_AGENT } else { NEAR_ENOUGH };
-    let found = ranked(&public(from, search, now_ms)?, (&question, language), enough)?;
-    Ok(offered(&found, is_sure(&found, &question)))
+    let found = ranked(&public(from, search, now_ms)?, (&question, None), language, enough)?;
+    Ok(offered(&found, is_sure(&found, &question, false)).into_iter().map(|of| of.0).collect())
 }
 
 fn shortened(question: &str) -> String {
@@ -128,10 +133,14 @@ fn shortened(question: &str) -> String {
 /// The near articles, the best first and without their translations; none unless one scores `enough`.
 fn ranked(
     shelves: &SearchScope<'_>,
-    (question, language): (&str, &str),
+    (question, meaning): (&str, Option<Meaning<'_>>),
+    language: &str,
     enough: f32,
 ) -> rusqlite::Result<Vec<Found>> {
     let mut found = scoring::scored(shelves, question)?;
+    if let Some(meaning) = meaning {
+        meanings::add(shelves, meaning, &mut found)?;
+    }
     let gist = terms::gist(question);
     let is_same =
         |of: &Found| !gist.is_empty() && of.phrasings.lines().any(|of| terms::gist(of) == gist);
@@ -158,21 +167,32 @@ fn sorted(mut found: Vec<Found>, language: &str) -> Vec<Found> {
 }
 
 /// Whether the first may be told without asking.
-fn is_sure(found: &[Found], question: &str) -> bool {
+fn is_sure(found: &[Found], question: &str, has_meaning: bool) -> bool {
     let [best, next] = [0, 1].map(|at| found.get(at).map_or(0.0, |of| of.score));
     // A single word names a topic, and is no question yet. "How much is it?" names none.
     let is_complete =
         words_of(question).len() > 1 && !terms::of(question).iter().all(|of| terms::is_general(of));
     let is_near = found.first().is_some_and(|of| of.score >= SURE && of.coverage >= SURE_COVERAGE);
-    next < SAME && (best >= SAME || is_complete && is_near && next <= RUNNER_UP_SHARE * best)
+    let next_max = if has_meaning { best - LEAD_BY_MEANING } else { RUNNER_UP_SHARE * best };
+    let is_same = |score: f32| score >= SAME - 1.0;
+    !is_same(next) && (is_same(best) || is_complete && is_near && next <= next_max)
 }
 
-fn offered(found: &[Found], is_sure: bool) -> Vec<Candidate> {
-    let candidates = found.iter().take(OFFERED).enumerate().map(|(at, of)| Candidate {
-        is_sure: is_sure && at == 0,
-        article: of.number,
-        revision: of.revision,
-        title: of.title.clone(),
+/// With their scores. What the library offers for another reason, such as the last topic, gets the least score that would do.
+fn offered(found: &[Found], is_sure: bool) -> Vec<(Candidate, f32)> {
+    let candidates = found.iter().take(OFFERED).enumerate().map(|(at, of)| {
+        let (is_sure, title) = (is_sure && at == 0, of.title.clone());
+        let least = if is_sure {
+            SURE
+        } else if at == 0 {
+            NEAR_ENOUGH
+        } else {
+            0.0
+        };
+        (
+            Candidate { is_sure, article: of.number, revision: of.revision, title },
+            of.score.max(least),
+        )
     });
     candidates.collect()
 }

@@ -1,6 +1,7 @@
 //! The thresholds with few examples, in both languages.
 
 use super::{Classifier, LEAD, POSSIBLE, SURE};
+use crate::embedding::Embedding;
 
 const BALANCE: &str = "check my balance|how much is left on my card|what is the balance|查询余额|卡里还有多少钱|余额是多少";
 const LOST: &str =
@@ -74,4 +75,32 @@ fn empty_classes_and_examples_match_nothing() {
     assert_eq!(trained(&[]).rank("balance", true), []);
     assert_eq!(trained(&[""]).rank("balance", true), []);
     assert_eq!(sure(&trained(&["?"]), "!", true), None);
+}
+
+#[test]
+fn an_embedding_finds_a_class_without_a_shared_word_and_cannot_overrule_an_example() {
+    let classes = [BALANCE, LOST].map(|of| Vec::from_iter(of.split('|').map(str::to_owned)));
+    // One direction for each class, one for the background, and one for what is far from all.
+    let along = |axis| Embedding::new(&[0, 1, 2, 3].map(|of| f32::from(of == axis))).unwrap();
+    let axis = |text: &String| classes.iter().position(|of| of.contains(text)).unwrap_or(2);
+    let texts = Classifier::texts_to_embed(&classes).into_iter();
+    let embeddings = texts.map(|text| (text.clone(), along(axis(&text)))).collect();
+    let classifier = Classifier::train_with(&classes, &embeddings);
+    let best = |text, axis| classifier.rank_with((text, Some(&along(axis))), false)[0];
+
+    assert_eq!(sure(&Classifier::train(&classes), "pickpocketed", false), None);
+    let meant = best("pickpocketed", 1);
+    assert!(meant.class == 1 && meant.score >= SURE, "{meant:?}");
+    assert!(best("pickpocketed", 3).score < POSSIBLE);
+    assert_eq!(best("check my balance", 1).class, 0);
+}
+
+#[test]
+fn a_large_bot_embeds_a_share_of_each_class() {
+    let class = |name| Vec::from_iter((0..5_000).map(|at| format!("{name} {at}")));
+    let texts = Classifier::texts_to_embed(&[class("a"), class("b"), vec!["c".to_owned()]]);
+    assert!(
+        texts.len() < 2_500
+            && ["a 0", "b 4998", "c"].iter().all(|of| texts.contains(&of.to_string()))
+    );
 }

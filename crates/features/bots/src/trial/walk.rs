@@ -177,6 +177,7 @@ impl<'a> Walk<'a> {
             input,
             can_sms: is_voice && self.flow.bot(&position.step).is_some_and(|bot| bot.sms.is_some()),
             uses_model,
+            is_trial: true,
         };
         let outcome = bot_turn(node.ok_or(Unavailable::Store)?, request).await;
         let outcome = outcome.map_err(errors::test_bot_failed)?;

@@ -5,8 +5,10 @@ use std::cell::Cell;
 use jiff::civil::Date;
 use rusqlite::Connection;
 use tandem_dialogue::{Article, ArticleMatch, Bot, Library, Outcome, Proposal, Situation};
-use tandem_knowledge::bot::{self, BotAnswer, Candidate};
+use tandem_knowledge::bot::{self, BotAnswer, Candidate, Meaning};
 use tandem_store::search::Search;
+use tandem_understanding::embedding::Embedding;
+use tandem_understanding::subjects::Subjects;
 
 use super::TurnRequest;
 
@@ -14,13 +16,19 @@ use super::TurnRequest;
 pub(crate) struct Articles<'a> {
     db: &'a Connection,
     search: &'a Search,
+    meaning: Option<Meaning<'a>>,
     now: i64,
     error: Cell<Option<anyhow::Error>>,
 }
 
 impl<'a> Articles<'a> {
-    pub(crate) fn new(db: &'a Connection, search: &'a Search, now: i64) -> Self {
-        Self { db, search, now, error: Cell::new(None) }
+    pub(crate) fn new(
+        db: &'a Connection,
+        search: &'a Search,
+        meaning: Option<Meaning<'a>>,
+        now: i64,
+    ) -> Self {
+        Self { db, search, meaning, now, error: Cell::new(None) }
     }
 
     /// Fails if any read has failed, because "I don't know" would hide the fault.
@@ -39,6 +47,7 @@ impl<'a> Articles<'a> {
             can_sms: request.can_sms,
             library: &self,
             proposal,
+            embedding: self.meaning.map(|of| of.0),
         };
         let outcome = bot.turn(&request.input, situation);
         self.error.take().map_or(Ok(outcome), Err)
@@ -50,18 +59,26 @@ impl<'a> Articles<'a> {
 }
 
 impl Library for Articles<'_> {
-    fn search(&self, question: &str, language: &str, topic: Option<i64>) -> Vec<ArticleMatch> {
-        matches(self.checked(bot::follow_up(
-            self.db,
-            self.search,
-            (question, language),
-            topic,
-            self.now,
-        )))
+    fn search(
+        &self,
+        (question, embedding): (&str, Option<&Embedding>),
+        language: &str,
+        topic: Option<i64>,
+    ) -> Vec<ArticleMatch> {
+        let (records, meaning) =
+            ((self.db, self.search), embedding.zip(self.meaning.map(|of| of.1)));
+        let found = bot::scored_follow_up(records, (question, language), meaning, topic, self.now);
+        self.checked(found).into_iter().map(matched).collect()
+    }
+
+    fn subjects(&self, article: i64) -> Subjects {
+        let texts = self.checked(bot::texts(self.db, article, self.now));
+        Subjects::of(&texts.unwrap_or_default().join("\n"))
     }
 
     fn topics(&self, language: &str) -> Vec<ArticleMatch> {
-        matches(self.checked(bot::topics(self.db, language, self.now)))
+        let topics = self.checked(bot::topics(self.db, language, self.now));
+        topics.into_iter().map(|of| matched((of, 0.0))).collect()
     }
 
     fn read(&self, article: i64) -> Option<Article> {
@@ -71,8 +88,6 @@ impl Library for Articles<'_> {
     }
 }
 
-fn matches(found: Vec<Candidate>) -> Vec<ArticleMatch> {
-    let convert =
-        |Candidate { article, title, is_sure, .. }| ArticleMatch { article, title, is_sure };
-    found.into_iter().map(convert).collect()
+fn matched((Candidate { article, title, is_sure, .. }, score): (Candidate, f32)) -> ArticleMatch {
+    ArticleMatch { article, title, is_sure, score }
 }

@@ -32,6 +32,7 @@ async fn take(node: &dyn Host, call: &BotCall) -> anyhow::Result<BotTurn> {
         input: call.input.clone(),
         can_sms,
         uses_model,
+        is_trial: false,
     };
     let mut outcome = bot_turn(node, request(recipient.is_some(), true)).await?;
     if let Some((text, recipient)) = outcome.sms.take().zip(recipient)

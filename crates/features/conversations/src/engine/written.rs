@@ -53,6 +53,7 @@ pub(crate) fn request(
         input: pending.input,
         can_sms: false,
         uses_model: true,
+        is_trial: false,
     }))
 }
 

@@ -447,7 +447,7 @@ impl Shop {
         };
         self.search.follow(&self.from).unwrap();
         let bot = tandem_dialogue::Bot::new(request.flow.clone(), &request.step).unwrap();
-        let articles = Articles::new(&self.from, &self.search, self.now);
+        let articles = Articles::new(&self.from, &self.search, None, self.now);
         let outcome = articles.turn(&bot, &request, jiff::civil::date(2054, 3, 2), None);
         written::found(request.flow.version, outcome.unwrap())
     }

@@ -2,6 +2,7 @@
 
 pub(crate) mod channels;
 pub(crate) mod deliveries;
+pub(crate) mod embeddings;
 pub(crate) mod fax;
 pub(crate) mod secret_mail;
 pub(crate) mod spoken_answers;
@@ -21,13 +22,14 @@ pub(crate) struct State {
     adapter_factory: AdapterFactory,
     adapters: channels::Adapters,
     pub(crate) bots: crate::engine::cache::Bots,
+    pub(crate) meanings: crate::engine::embeddings::Meanings,
     pub(crate) model: crate::engine::model::Health,
 }
 
 impl State {
     pub(crate) fn new(adapter_factory: AdapterFactory) -> Self {
-        let (adapters, bots, model) = Default::default();
-        Self { adapter_factory, adapters, bots, model }
+        let (adapters, bots, meanings, model) = Default::default();
+        Self { adapter_factory, adapters, bots, meanings, model }
     }
 }
 

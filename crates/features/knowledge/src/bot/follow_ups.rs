@@ -14,7 +14,8 @@ use tandem_store::search::Search;
 use tandem_understanding::synonyms;
 
 use super::{
-    Candidate, NEAR_ENOUGH, SAME, is_sure, offered, public, ranked, scoring, shortened, translated,
+    Candidate, Meaning, NEAR_ENOUGH, SAME, is_sure, offered, public, ranked, scoring, shortened,
+    translated,
 };
 use crate::search::{Found, has_word, searchable, words_of};
 use crate::terms;
@@ -59,18 +60,38 @@ const TOPIC_SHARE: f32 = 0.8;
 pub fn follow_up(
     from: &Connection,
     search: &Search,
-    (question, language): (&str, &str),
+    asked: (&str, &str),
     topic: Option<i64>,
     now_ms: i64,
 ) -> anyhow::Result<Vec<Candidate>> {
+    let scored = scored_follow_up((from, search), asked, None, topic, now_ms)?;
+    Ok(scored.into_iter().map(|of| of.0).collect())
+}
+
+/// The same with their scores, and perhaps by the question's embedding too.
+///
+/// # Errors
+/// The records or the index cannot be read.
+pub fn scored_follow_up(
+    (from, search): (&Connection, &Search),
+    (question, language): (&str, &str),
+    meaning: Option<Meaning<'_>>,
+    topic: Option<i64>,
+    now_ms: i64,
+) -> anyhow::Result<Vec<(Candidate, f32)>> {
     let (question, shelves) = (shortened(question), public(from, search, now_ms)?);
-    let rank = |text: &str| {
-        translated(&shelves, ranked(&shelves, (text, language), NEAR_ENOUGH)?, language, now_ms)
+    let rank = |text: &str, meaning| {
+        translated(
+            &shelves,
+            ranked(&shelves, (text, meaning), language, NEAR_ENOUGH)?,
+            language,
+            now_ms,
+        )
     };
-    let mut found = rank(&question)?;
-    let is_clear = is_sure(&found, &question);
+    let mut found = rank(&question, meaning)?;
+    let is_clear = is_sure(&found, &question, meaning.is_some());
     let topic = shelves.rows(&BTreeMap::from_iter(topic.map(|number| (number, 0.0))))?;
-    let Some(topic) = translated(&shelves, topic, language, now_ms)?.pop() else {
+    let Some(mut topic) = translated(&shelves, topic, language, now_ms)?.pop() else {
         return Ok(offered(&found, is_clear));
     };
     let (asked, body) = (searchable(&question), scoring::body(&shelves, &topic)?);
@@ -80,7 +101,8 @@ pub fn follow_up(
         || asked.contains('呢');
     let refers = continues || words_of(&asked).iter().any(|word| PRONOUNS.contains(&word.as_str()));
     let best = found.first().map_or(0.0, |of| of.score);
-    let is_topic = |of: &Found| of.number == topic.number;
+    let number = topic.number;
+    let is_topic = |of: &Found| of.number == number;
 
     let stays = if subject.is_empty() {
         is_told.is_some() && (refers || best < SAME)
@@ -91,15 +113,16 @@ pub fn follow_up(
     };
     if stays {
         found.retain(|of| !is_topic(of));
+        topic.score = best;
         found.insert(0, topic);
         return Ok(offered(&found, is_told.unwrap_or(true)));
     }
     if continues && !is_clear && !found.is_empty() {
         let both = format!("{question} {}", topic.title);
-        let mut related = rank(&both)?;
+        let mut related = rank(&both, None)?;
         related.retain(|of| !is_topic(of) && mentions(&searchable(&of.phrasings), &subject));
         if !related.is_empty() {
-            return Ok(offered(&related, is_sure(&related, &both)));
+            return Ok(offered(&related, is_sure(&related, &both, false)));
         }
     }
     Ok(offered(&found, is_clear))

@@ -9,6 +9,7 @@ use tandem_protocol::error::ErrorCode;
 use tandem_store::search::Search;
 use tandem_store::testing::Random;
 use tandem_store::{Failure, Handler, Rules, Transaction};
+use tandem_understanding::embedding::Embedding;
 
 use super::office::{DAY, Office};
 use crate::bot::{self, BotOutcome};
@@ -270,4 +271,23 @@ fn sayable_articles_begin_with_the_faq() {
     office.plays(4, "ada archive");
     let listed = bot::sayable(&office.from, office.now, 3).unwrap();
     assert_eq!(listed, [(2, 1, "en".into()), (1, 1, "zh".into()), (3, 1, "zh".into())]);
+}
+
+#[test]
+fn an_embedding_finds_an_article_without_a_shared_word_but_only_to_offer_it() {
+    let office = stocked();
+    office.indexes();
+    let along = |axis| Embedding::new(&[0, 1].map(|of| f32::from(of == axis))).unwrap();
+    let versions = bot::versions(&office.from, office.now, 10).unwrap();
+    assert!(bot::texts(&office.from, 2, office.now).unwrap().unwrap()[0].contains("my phone"));
+    // 99 is an article that has been withdrawn since its embedding was learnt.
+    let known = versions.iter().map(|of| of.0).chain([99]);
+    let articles = known.map(|number| (number, along(i32::from(number > 2)))).collect();
+    let found = |meaning| {
+        let (records, asked) = ((&office.from, &office.search), ("proof of expenses", "en"));
+        let found = bot::scored_follow_up(records, asked, meaning, None, office.now).unwrap();
+        Vec::from_iter(found.into_iter().map(|(of, _)| (of.article, of.is_sure)))
+    };
+    let question = along(1);
+    assert_eq!((found(None), found(Some((&question, &articles)))), (vec![], vec![(4, false)]));
 }

@@ -28,11 +28,15 @@ impl State {
             is_on && wants.media.contains_key(leg) && !wants.off_record.contains(leg)
         };
         self.transcribed.retain(|leg, _| is_wanted(leg));
-        if is_on && self.node.speech.current().is_some() {
+        if is_on && self.can_recognise() {
             for leg in wants.media.keys().filter(|leg| is_wanted(leg)) {
                 self.transcribed.entry(*leg).or_default();
             }
         }
+    }
+
+    fn can_recognise(&self) -> bool {
+        self.node.speech.current().is_some_and(|process| process.status.live_model.is_some())
     }
 
     fn is_to_be_transcribed(&self) -> bool {
@@ -59,8 +63,7 @@ impl State {
     }
 
     fn open_transcript(&self, leg: LegNumber) -> Option<AudioStream> {
-        self.node.speech.current()?;
-        let call = self.call.as_ref()?;
+        let call = self.call.as_ref().filter(|_| self.can_recognise())?;
         let recording = call.wants().record?;
         let language = call.variables.get("language").map(str::to_owned);
         let began = unix_ms();

@@ -87,6 +87,7 @@ export const bot = {
   botEnded: ["The dialogue has ended.", "对话已结束。"],
   botWhy: ["Why", "判断依据"],
   botWithModel: ["Use the language model, if there is one", "使用语言模型（如已配置）"],
+  botByEmbedding: ["By words and meaning", "按字词和含义"],
   botByModel: ["With the language model", "使用了语言模型"],
   botAsked: ["asked now", "正在询问"],
   botNearTasks: ["Nearest tasks", "最接近的任务"],
