@@ -128,6 +128,7 @@ fn the_toll_service_answers_by_itself(sue: &Person, sip: SocketAddr) {
     let title = articles[0]["zh"]["title"].as_str().unwrap();
     let query = Vec::from_iter(title.bytes().map(|byte| format!("%{byte:02X}"))).concat();
     sue.sees(&format!("articles?q={query}"), "/items/0/title", title);
+    sue.sees("articles?q=barrier&language=en", "/items/0/title", "The barrier does not open");
     let mut li = Visitor::new("chat", vec![sue.at]);
     li.writes(articles[0]["zh"]["phrasings"][0].as_str().unwrap());
     li.is_told(articles[0]["zh"]["title"].as_str().unwrap());
@@ -261,10 +262,8 @@ fn a_new_centre_installs_a_solution_over_http_in_its_language() {
     assert_eq!(installed["entries"]["centre"]["vocabulary"][0]["term"], "投诉");
     assert_eq!(installed["entries"]["calendar"][0]["label"], "办公时间");
     let articles = admin.gets("articles?limit=100")["items"].as_array().unwrap().clone();
-    assert!(
-        !articles.is_empty()
-            && articles.iter().all(|article| !article["title"].as_str().unwrap().is_ascii())
-    );
+    let english = articles.iter().filter(|article| article["title"].as_str().unwrap().is_ascii());
+    assert_eq!((articles.len(), english.count()), (80, 40), "the bot answers in both languages");
 
     assert_eq!(install(&admin, "hotline").0, 200);
     assert_eq!(admin.gets("configuration")["revision"], installed["revision"]);

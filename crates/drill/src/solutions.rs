@@ -360,7 +360,8 @@ impl Solution {
         Ok(admin)
     }
 
-    /// Adds its articles, its course and its exam, unless they are there. Without a language, they come in both.
+    /// Adds its articles, its course and its exam, unless they are there. The articles come in both languages, since the bot
+    /// answers in both. So does the course, unless a language is given.
     ///
     /// # Errors
     /// The node refuses them.
@@ -374,10 +375,7 @@ impl Solution {
             (Some(Language::En), name) => ("zh", name.to_owned()),
             (None, name) => ("", name.to_owned()),
         };
-        let mut articles: Vec<BTreeMap<String, Value>> = serde_json::from_str(articles)?;
-        for article in &mut articles {
-            article.remove(unwanted);
-        }
+        let articles = read(articles)?;
         let taken: KnowledgeSampled = admin.post("/api/v1/knowledge/samples", &articles).await?;
         let courses = [("zh", "上岗培训"), ("en", "Basic training")];
         for (language, title) in courses.into_iter().filter(|(language, _)| *language != unwanted) {
