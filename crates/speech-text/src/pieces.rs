@@ -34,6 +34,15 @@ struct Piece {
     is_phrase: bool,
 }
 
+/// Whether Chinese numbers are joined from their syllables. Kokoro adds a vowel to a lone syllable, so that 四 sounds like 四月.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Syllables {
+    /// The engine can be asked for the number.
+    Avoid,
+    /// It cannot.
+    Join,
+}
+
 /// A part of a sentence, as the engine is asked for it.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Part {
@@ -55,7 +64,7 @@ impl Pieces {
 
     /// The parts that say a sentence, with little left to render.
     #[must_use]
-    pub fn divide(&self, sentence: &str, language: Language) -> Vec<Part> {
+    pub fn divide(&self, sentence: &str, language: Language, syllables: Syllables) -> Vec<Part> {
         let read = Words::of(sentence, language);
         if let Some(piece) = self.0.get(&read.words) {
             return vec![Part { text: piece.text.clone(), is_new: false, pauses: true }];
@@ -71,15 +80,20 @@ impl Pieces {
             };
             Part { text, is_new: piece.is_none(), pauses: read.pauses[range.end] }
         };
-        let parts = self.cheapest(&read).into_iter().map(part);
+        let parts = self.cheapest(&read, syllables).into_iter().map(part);
         parts.filter(|part| part.text.contains(char::is_alphanumeric)).collect()
     }
 
-    fn cheapest(&self, read: &Words) -> Vec<Range<usize>> {
+    fn cheapest(&self, read: &Words, syllables: Syllables) -> Vec<Range<usize>> {
         let count = read.words.len();
-        let ending_at =
-            |end: usize| (end.saturating_sub(PART_WORDS_MAX)..end).map(move |at| at..end);
-        let piece = |range: &Range<usize>| self.0.get(&read.words[range.clone()]);
+        let ending_at = |end: usize| {
+            let group = read.groups.iter().copied().rfind(|at| *at < end).unwrap_or(0);
+            (end.saturating_sub(PART_WORDS_MAX).max(group)..end).map(move |at| at..end)
+        };
+        let is_clear = |piece: &&Piece| {
+            piece.is_phrase || syllables == Syllables::Join || !piece.text.contains(is_han)
+        };
+        let piece = |range: &Range<usize>| self.0.get(&read.words[range.clone()]).filter(is_clear);
         let mut is_seam = read.pauses.clone();
         for range in (1..=count).flat_map(ending_at) {
             if piece(&range).is_some_and(|piece| piece.is_phrase) {
@@ -144,6 +158,8 @@ struct Words {
     starts: Vec<usize>,
     /// Whether there is a pause before each word, and at the end.
     pauses: Vec<bool>,
+    /// The words that begin a further group of a long number. The text has no comma there, so a part must end.
+    groups: Vec<usize>,
 }
 
 impl Words {
@@ -174,7 +190,7 @@ impl Words {
         }
         pauses[words.len()] = true;
         starts.push(text.len());
-        let mut read = Self { text, words, starts, pauses };
+        let mut read = Self { text, words, starts, pauses, groups: Vec::new() };
         read.group_digits();
         read
     }
@@ -191,7 +207,10 @@ impl Words {
             } else if self.pauses[end] || !is_digit(&self.words[end]) {
                 for group in scan::groups(&"0".repeat(end - start)) {
                     start += group.len();
-                    self.pauses[start] |= start < end;
+                    if start < end {
+                        self.pauses[start] = true;
+                        self.groups.push(start);
+                    }
                 }
             }
         }
@@ -230,14 +249,15 @@ mod tests {
             let shown = |Part { text, is_new, pauses }| {
                 (if is_new { format!("<{text}>") } else { text }) + if pauses { "|" } else { " " }
             };
-            let parts = pieces.divide(sentence, language);
+            let parts = pieces.divide(sentence, language, Syllables::Join);
             assert_eq!(parts.into_iter().map(shown).collect::<String>(), expected);
         }
     }
 
     #[test]
     fn a_long_text_without_commas_is_divided_evenly_and_loses_no_word() {
-        let parts = Pieces::default().divide(&"word ".repeat(90), Language::English);
+        let parts =
+            Pieces::default().divide(&"word ".repeat(90), Language::English, Syllables::Avoid);
         let lengths: Vec<_> = parts.iter().map(|part| part.text.matches("word").count()).collect();
         assert_eq!(lengths, [18; 5]);
     }

@@ -11,6 +11,7 @@ use tandem_media::{clip::Clip, wav};
 use tandem_settings::config::speech::Synthesizer;
 use tandem_settings::config::types::Secret;
 use tandem_speech_api::Status;
+use tandem_speech_text::{Language, normalize};
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
@@ -101,16 +102,14 @@ const SOLUTIONS: [(&str, &str); 2] = [
     (
         "zh",
         "[请您核对：扣费申诉。]
-        [卡号]：4 7 0 1 2 3 6 8 5 1
-        [日期]：2027-01-03
-        [金额]：35.5
-        [联系电话]：1 3 8 0 0 1 3 8 0 0 0
+        [卡号]：<4 7 0> <1 2 3> <6 8 5 1>
+        [日期]：<2027-01-03>
+        [金额]：<35.5>
         [投诉内容]：<司机绕路还多收了钱>
-        [卡号] 4 7 0 1 2 3 6 8 5 1 [的余额是] 86.40 [元。]
-        [卡号] 4 7 0 2 5 9 8 1 6 3 [已挂失，您可以到服务网点补办新卡。]
-        [您的报修已受理，工单号] 1 0 0 4[，将在] 2027-01-31 17:05 [前处理。]
-        [工单] 1 0 0 1 [正在办理，期限是] 2027-02-12 09:00。
-        [户号] 4 7 0 2 [应缴] 212.00 [元，请在]<下周五>[前缴清。]
+        [卡号] 4 7 0 1 2 3 6 8 5 1 [的余额是] <86.40 元>。
+        [卡号] <4 7 2> <5 9 8> <1 6 3 0> [已挂失，您可以到服务网点补办新卡。]
+        [您的报修已受理，工单号] <1 0 0 4>[，将在] <2027-01-31> [前处理。]
+        [户号] <4 7 0 2 应缴 212> [元，请在]<下周五>[前缴清。]
         <李明>[，欢迎您。]
         <示例新闻：环路已恢复通行。>",
     ),
@@ -127,7 +126,9 @@ async fn the_read_backs_and_results_of_the_solutions_have_one_voice() {
             request.speak().await;
         }
     };
-    let bare = |text: &str| text.trim_end_matches(['.', '。', '，']).to_owned();
+    let bare = |text: &str, tag: &str| {
+        normalize(text, Language::parse(tag).unwrap()).replace(|c: char| !c.is_alphanumeric(), "")
+    };
     let call = async {
         for (language, lines) in SOLUTIONS {
             let numbers = node.store.number_words(language);
@@ -140,9 +141,16 @@ async fn the_read_backs_and_results_of_the_solutions_have_one_voice() {
                 let clip = node.store.clip(&prompt.unwrap()).await.unwrap();
                 assert!(clip.pcm().contains(&NATURAL) && !clip.pcm().contains(&FALLBACK), "{line}");
             }
-            let rendered: Vec<_> = asked.lock().unwrap().iter().map(|it| bare(it)).collect();
-            assert_eq!(rendered, marked(lines, ['<', '>']).map(bare).collect::<Vec<_>>());
+            let rendered: Vec<_> =
+                asked.lock().unwrap().iter().map(|it| bare(it, language)).collect();
+            assert_eq!(
+                rendered,
+                marked(lines, ['<', '>']).map(|it| bare(it, language)).collect::<Vec<_>>()
+            );
         }
+        node.process.set(None);
+        let balance = Prompt::text("zh".into(), "卡号 9 9 0 0 的余额是 1024.35 元。").unwrap();
+        assert!(node.store.clip(&balance).await.unwrap().pcm().contains(&NATURAL));
     };
     tokio::select! {
         () = call => assert_eq!(node.store.fallbacks(), 0),

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use tandem_media::clip::Clip;
+use tandem_speech_text::pieces::Syllables;
 use tandem_speech_text::{Language, sentences, with_line_stops};
 use tokio::time::timeout;
 
@@ -57,7 +58,9 @@ impl<'a> Parts<'a> {
                 parts.push(Part { rendering: natural.render(&sentence.what, false), ..sentence });
             } else {
                 parts.extend(
-                    divided(natural, &sentence.what).await.unwrap_or_else(|| vec![sentence]),
+                    divided(natural, &sentence.what, Syllables::Avoid)
+                        .await
+                        .unwrap_or_else(|| vec![sentence]),
                 );
             }
         }
@@ -136,7 +139,7 @@ impl Part {
         match rendered {
             Ok(clip) => append(&mut samples, &clip, self.gap),
             Err(why) => {
-                for piece in divided(natural, &self.what).await.ok_or(why)? {
+                for piece in divided(natural, &self.what, Syllables::Join).await.ok_or(why)? {
                     append(&mut samples, &piece.clip.ok_or(why)?, piece.gap);
                 }
             }
@@ -146,13 +149,17 @@ impl Part {
 }
 
 /// The parts of a sentence, unless it is best rendered whole.
-async fn divided(natural: &Natural, sentence: &Utterance) -> Option<Vec<Part>> {
+async fn divided(
+    natural: &Natural,
+    sentence: &Utterance,
+    syllables: Syllables,
+) -> Option<Vec<Part>> {
     let language = Language::of_tag(&sentence.language)?;
-    let parts = natural
-        .pieces()
-        .entry(sentence.language.clone())
-        .or_default()
-        .divide(&sentence.text, language);
+    let parts = natural.pieces().entry(sentence.language.clone()).or_default().divide(
+        &sentence.text,
+        language,
+        syllables,
+    );
     if parts.iter().all(|part| part.text == sentence.text) && parts.len() < 2 {
         return None;
     }
