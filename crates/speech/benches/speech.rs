@@ -4,8 +4,11 @@
 //!
 //! The folder has WAV files and an `index.tsv`: a heading, then the file, what it says, and the menu that it answers (phrases
 //! separated by `|`, or nothing for a sentence). Files are grouped by their name up to `-`. The parts are `choices`, `noise`,
-//! `large`, `digits`, `live`, `accurate`, `alone`, `calls` and `lines`. Tune on one half of each group, and report the other.
-//! `TANDEM_SPEECH_MODELS` names the models.
+//! `large`, `digits`, `live`, `accurate`, `sentence`, `line`, `alone`, `calls` and `lines`. Tune on one half of each group, and
+//! report the other. `TANDEM_SPEECH_MODELS` names the models.
+//!
+//! `live` and `accurate` count the errors of one model. `sentence` and `line` count those of a dialogue's turn and of a live
+//! transcript in real time, with the default deadline, so they need an idle machine. Numbers in Chinese count as they are read.
 
 #![expect(
     clippy::unwrap_used,
@@ -26,6 +29,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use tandem_media::frame::Rate;
 use tandem_media::wav;
 use tandem_speech_api::{Event, Expect, Heard};
+use tandem_speech_text::{Language, normalize};
 
 use self::process::{Process, heard};
 
@@ -89,8 +93,8 @@ async fn main() {
             group.drain(..group.len() / 2);
         }
     }
-    let process = Process::start(&process::models(), &[]);
-    let bench = Bench { process, groups, shows_misses: has("--misses") };
+    let process = Process::with_live_model(&[]);
+    let mut bench = Bench { process, groups, shows_misses: has("--misses") };
     for (name, group) in &bench.groups {
         let (has_menu, name) = (!group[0].menu.is_empty(), name.as_str());
         for part in ["choices", "noise", "large"].into_iter().filter(|part| has_menu && wants(part))
@@ -100,10 +104,20 @@ async fn main() {
         if wants("digits") && DIGITS.contains(&group[0].said.as_str()) {
             bench.digits(name, group).await;
         }
-        for model in ["live", "accurate"].into_iter().filter(|model| !has_menu && wants(model)) {
-            bench.transcripts(name, group, model).await;
+    }
+    for part in ["live", "accurate", "sentence", "line"] {
+        if part == "accurate" {
+            bench.process = Process::start(&process::models(), &[]);
+        } else if part == "sentence" {
+            bench.process = Process::start(&process::models(), &["--deadline-ms", "750"]);
+        }
+        for (name, group) in &bench.groups {
+            if group[0].menu.is_empty() && wants(part) {
+                bench.transcripts(name, group, part).await;
+            }
         }
     }
+    bench.process = Process::start(&process::models(), &[]);
     // Each of 12 callers answers every 10 s. Each side of 5 calls says a sentence every 10 s.
     for (part, expect, streams, rounds, seconds) in [
         ("alone", Expect::Choice, 1, 28, 0),
@@ -218,21 +232,26 @@ impl Bench {
         }
     }
 
-    async fn transcripts(&self, name: &str, group: &[Recording], model: &str) {
+    async fn transcripts(&self, name: &str, group: &[Recording], part: &str) {
         let (mut errors, mut all, mut samples, cpu) = (0, 0, 0, self.cpu());
+        let mut delays = Vec::new();
         for recording in group {
-            let language = recording.language();
-            let text = if model == "live" {
+            let (language, audio) = (recording.language(), recording.padded(false));
+            let text = if part == "live" {
                 let mut stream = self.process.listen(Expect::Transcript, Some(language), &[]).await;
-                let lines = heard(stream.events(&recording.padded(false)).await);
+                let lines = heard(stream.events(&audio).await);
                 lines.into_iter().map(|line| line.text + " ").collect()
-            } else {
-                let fields =
-                    [("model", model), ("language", language), ("response_format", "text")];
+            } else if part == "accurate" {
+                let fields = [("model", part), ("language", language), ("response_format", "text")];
                 self.process.transcribe(&recording.file, &fields).await.1
+            } else {
+                let expect = if part == "line" { Expect::Transcript } else { Expect::Sentence };
+                let ((_, delay), text) = self.play(expect, recording, &audio).await;
+                delays.push(delay);
+                text
             };
-            let said = units(&recording.said);
-            let wrong = strsim::generic_levenshtein(&said, &units(&text));
+            let said = units(&recording.said, language == "zh");
+            let wrong = strsim::generic_levenshtein(&said, &units(&text, language == "zh"));
             if wrong > 0 {
                 self.miss(&recording.said, &text);
             }
@@ -242,8 +261,9 @@ impl Bench {
         let cpu = (self.cpu() - cpu) * (60 * SECOND) as f64 / samples as f64;
         let percent = 100.0 * errors as f64 / all as f64;
         println!(
-            "{name} {model}: {errors} errors in {all} ({percent:.1} %); {cpu:.1} CPU-s for a minute of talk"
+            "{name} {part}: {errors} errors in {all} ({percent:.1} %); {cpu:.1} CPU-s for a minute of talk"
         );
+        print_delays("last sound to `heard`", &delays);
     }
 
     /// Plays recordings in real time. In each round of `seconds`, each stream speaks at a random moment.
@@ -267,29 +287,24 @@ impl Bench {
                 let spare = (seconds * SECOND).saturating_sub(audio.len());
                 audio.resize(audio.len() + spare, 0);
                 audio.rotate_right(random.random_range(0..=spare));
-                delays.push(self.delays(expect, recording, &audio).await);
+                delays.push(self.play(expect, recording, &audio).await.0);
             }
             delays
         }));
         let (onsets, results): (Vec<_>, Vec<_>) = all.await.into_iter().flatten().unzip();
         println!("{part}: {:.2} cores", (self.cpu() - cpu) / start.elapsed().as_secs_f64());
-        for (name, ms) in [("first sound to `started`", onsets), ("last sound to `heard`", results)]
-        {
-            let (all, mut ms) = (ms.len(), Vec::from_iter(ms.into_iter().flatten()));
-            ms.sort_unstable();
-            let (median, p95) = (ms[ms.len() / 2], ms[ms.len() * 95 / 100]);
-            println!("  {name}: median {median} ms, p95 {p95} ms, in {} of {all}", ms.len());
-        }
+        print_delays("first sound to `started`", &onsets);
+        print_delays("last sound to `heard`", &results);
     }
 
-    /// The milliseconds from the first loud frame to `Started`, and from the last one to the last `Heard`.
+    /// The milliseconds from the first loud frame to `Started`, and from the last one to the last `Heard`, and the text.
     /// A frame is loud within 25 dB of the loudest.
-    async fn delays(
+    async fn play(
         &self,
         expect: Expect,
         recording: &Recording,
         audio: &[i16],
-    ) -> (Option<i64>, Option<i64>) {
+    ) -> ((Option<i64>, Option<i64>), String) {
         let peak = |frame: &[i16]| frame.iter().map(|sample| sample.unsigned_abs()).max().unwrap();
         let loud = peak(audio) / 18;
         let first = audio.chunks(160).position(|frame| peak(frame) > loud).unwrap();
@@ -299,25 +314,37 @@ impl Bench {
         let (start, mut frames) = (Instant::now(), audio.chunks(160));
         let since = |frame: usize| start.elapsed().as_millis() as i64 - 20 * frame as i64;
         let mut ticks = tokio::time::interval_at((start + FRAME).into(), FRAME);
-        let (mut onset, mut result, mut is_open) = (None, None, false);
+        let (mut onset, mut result, mut is_open, mut text) = (None, None, false, String::new());
         while frames.len() > 0 || is_open {
             tokio::select! {
                 _ = ticks.tick() => stream.play(frames.next().unwrap_or(&[0; 160])).await,
                 event = stream.next() => {
                     is_open = matches!(event, Event::Started | Event::Continues);
                     onset = onset.or(Some(since(first)));
-                    if matches!(event, Event::Heard(_)) {
+                    if let Event::Heard(heard) = event {
+                        text += &(heard.text + " ");
                         result = Some(since(last + 1));
                     }
                 }
             }
         }
-        (onset, result)
+        ((onset, result), text)
+    }
+}
+
+fn print_delays(name: &str, delays: &[Option<i64>]) {
+    let mut ms = Vec::from_iter(delays.iter().flatten());
+    ms.sort_unstable();
+    if let Some(median) = ms.get(ms.len() / 2) {
+        let p95 = ms[ms.len() * 95 / 100];
+        println!("  {name}: median {median} ms, p95 {p95} ms, in {} of {}", ms.len(), delays.len());
     }
 }
 
 /// English words or Chinese characters, without case and punctuation.
-fn units(text: &str) -> Vec<String> {
+fn units(text: &str, is_chinese: bool) -> Vec<String> {
+    let text =
+        if is_chinese { &normalize(text, Language::Chinese).replace('幺', "一") } else { text };
     let spaced: String = (text.to_lowercase().chars())
         .map(|c| match c {
             '\'' => String::new(),

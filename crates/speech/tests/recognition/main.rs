@@ -43,15 +43,7 @@ fn file(audio: &[i16]) -> Vec<u8> {
 
 /// With the live model alone, so that files and streams give the same text whatever is installed.
 fn start(arguments: &[&str]) -> Process {
-    let folder = tempfile::tempdir().unwrap();
-    for part in ["onnxruntime", "silero", "whisper"] {
-        std::os::unix::fs::symlink(models().join(part), folder.path().join(part)).unwrap();
-    }
-    let installed = fs::read(models().join("installed.json")).unwrap();
-    let installed: Value = serde_json::from_slice(&installed).unwrap();
-    let live_only = serde_json::json!({ "live": installed["live"] });
-    fs::write(folder.path().join("installed.json"), live_only.to_string()).unwrap();
-    Process::start(folder.path(), arguments)
+    Process::with_live_model(arguments)
 }
 
 async fn hear(

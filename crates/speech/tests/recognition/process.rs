@@ -43,6 +43,19 @@ impl Process {
         Self { child, address: line.strip_prefix("listening on ").unwrap().to_owned() }
     }
 
+    /// As if no accurate model were installed.
+    pub(crate) fn with_live_model(arguments: &[&str]) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        for part in ["onnxruntime", "silero", "whisper"] {
+            std::os::unix::fs::symlink(models().join(part), folder.path().join(part)).unwrap();
+        }
+        let installed = std::fs::read(models().join("installed.json")).unwrap();
+        let installed: serde_json::Value = serde_json::from_slice(&installed).unwrap();
+        let live_only = serde_json::json!({ "live": installed["live"] });
+        std::fs::write(folder.path().join("installed.json"), live_only.to_string()).unwrap();
+        Self::start(folder.path(), arguments)
+    }
+
     pub(crate) async fn connect(&self) -> Stream {
         let mut request =
             format!("ws://{}{LISTEN_PATH}", self.address).into_client_request().unwrap();
