@@ -12,13 +12,13 @@ use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, Session};
 use anyhow::{Context as _, anyhow, bail, ensure};
 use tandem_speech_api::{Event, Expect, Heard, Listen};
 use tandem_speech_text::heard::digits::Masker;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::recognizer::{Answer, Question, Recognizer};
-use crate::scheduler::Priority;
+use crate::scheduler::{InTime, Priority};
 use crate::server::State;
-use crate::vad::{Change, Detector, Utterance};
+use crate::vad::{Change, Detector, PAUSE_TO_SENTENCE_END_MS, Utterance};
 
 /// 32 seconds of audio, or the largest menu or vocabulary. A longer message ends the stream.
 const MESSAGE_BYTES_MAX: usize = 512 << 10;
@@ -28,17 +28,33 @@ const IDLE_MAX: Duration = Duration::from_secs(120);
 const EVENTS_MAX: usize = 32;
 /// A line of a transcript that is later than this is skipped, unless turns may take even longer.
 const TRANSCRIPT_DEADLINE: Duration = Duration::from_secs(10);
+/// A line that the live model has written waits this long for the accurate one, unless turns may take even longer.
+const TRANSCRIPT_PATIENCE: Duration = Duration::from_secs(4);
+/// How long the accurate model waits for a free thread. A turn's wait falls mostly into the pause that ends it.
+const TURN_THREAD_WAIT: Duration = Duration::from_millis(250);
+const TRANSCRIPT_THREAD_WAIT: Duration = Duration::from_millis(1_500);
 /// A longer utterance takes longer to recognise, so a quarter of the excess is added to its deadline.
 const SHORT_TURN_MS: u64 = 2_000;
 /// A number continues in the next utterance if that begins within this time.
 const NUMBER_PAUSE_MS_MAX: u64 = 10_000;
 
 /// A running recognition. It stops when this is dropped.
-struct Recognition(JoinHandle<anyhow::Result<Option<Answer>>>);
+struct Recognition {
+    task: JoinHandle<anyhow::Result<Option<Answer>>>,
+    /// The answer that serves if a better one is late.
+    first: oneshot::Receiver<Answer>,
+}
+
+#[derive(Clone, Copy)]
+struct Deadlines {
+    /// From here on, the first answer serves.
+    better: Instant,
+    any: Instant,
+}
 
 impl Drop for Recognition {
     fn drop(&mut self) {
-        self.0.abort();
+        self.task.abort();
     }
 }
 
@@ -50,7 +66,7 @@ enum Outgoing {
         level: u16,
         is_transcript: bool,
         recognition: Recognition,
-        deadline: Instant,
+        deadlines: Deadlines,
     },
 }
 
@@ -157,7 +173,6 @@ struct Turns {
 
 impl Turns {
     fn follow(&mut self, change: Change) -> Option<Outgoing> {
-        let is_turn = self.question.priority == Priority::Turn;
         match change {
             Change::Started => Some(Outgoing::Event(Event::Started)),
             Change::Continues => Some(Outgoing::Event(Event::Continues)),
@@ -165,7 +180,8 @@ impl Turns {
             Change::Paused(utterance) => {
                 // An outside server cannot be interrupted, and may charge for each request.
                 let is_cheap = matches!(*self.recognizer, Recognizer::Local(_));
-                self.early = (is_turn && is_cheap).then(|| self.start(utterance));
+                let end = Instant::now() + Duration::from_millis(PAUSE_TO_SENTENCE_END_MS);
+                self.early = (self.is_turn() && is_cheap).then(|| self.start(utterance, end));
                 None
             }
             Change::Resumed => {
@@ -177,17 +193,39 @@ impl Turns {
                 to_ms: utterance.to_ms,
                 level: utterance.level(),
                 is_transcript: self.question.expect == Expect::Transcript,
-                deadline: Instant::now()
-                    + Duration::from_millis(utterance.ms().saturating_sub(SHORT_TURN_MS) / 4)
-                    + if is_turn { self.deadline } else { self.deadline.max(TRANSCRIPT_DEADLINE) },
-                recognition: self.early.take().unwrap_or_else(|| self.start(utterance)),
+                deadlines: self.deadlines(&utterance, Instant::now()),
+                recognition: (self.early.take())
+                    .unwrap_or_else(|| self.start(utterance, Instant::now())),
             }),
         }
     }
 
-    fn start(&self, utterance: Utterance) -> Recognition {
+    fn is_turn(&self) -> bool {
+        self.question.priority == Priority::Turn
+    }
+
+    fn deadlines(&self, utterance: &Utterance, end: Instant) -> Deadlines {
+        let from = end + Duration::from_millis(utterance.ms().saturating_sub(SHORT_TURN_MS) / 4);
+        let after =
+            |line| from + if self.is_turn() { self.deadline } else { self.deadline.max(line) };
+        Deadlines { better: after(TRANSCRIPT_PATIENCE), any: after(TRANSCRIPT_DEADLINE) }
+    }
+
+    /// `end` is when the utterance has ended, or will if the speaker stays silent.
+    fn start(&self, utterance: Utterance, end: Instant) -> Recognition {
         let (recognizer, question) = (Arc::clone(&self.recognizer), Arc::clone(&self.question));
-        Recognition(rt::spawn(async move { recognizer.recognize(question, &utterance).await }))
+        let end_by = self.deadlines(&utterance, end).better.into_std();
+        let wait = if self.is_turn() { TURN_THREAD_WAIT } else { TRANSCRIPT_THREAD_WAIT };
+        let (sender, first) = oneshot::channel();
+        let task = rt::spawn(async move {
+            let first = recognizer.recognize(Arc::clone(&question), &utterance).await?;
+            let Some(first) = first else { return Ok(None) };
+            let _dropped_with_this_task = sender.send(first.clone());
+            let in_time = InTime { start_by: Instant::now().into_std() + wait, end_by };
+            let better = recognizer.improve(question, &utterance, &first, in_time).await;
+            Ok(better.or(Some(first)))
+        });
+        Recognition { task, first }
     }
 }
 
@@ -196,33 +234,30 @@ async fn write(session: &mut Session, mut events: mpsc::Receiver<Outgoing>) {
     while let Some(outgoing) = events.recv().await {
         let event = match outgoing {
             Outgoing::Event(event) => event,
-            Outgoing::Utterance { from_ms, to_ms, level, is_transcript, recognition, deadline } => {
-                match finish(recognition, deadline).await {
-                    Ok(None) => Event::Nothing,
-                    Ok(Some(Answer { text, language, phrase, digits })) => {
-                        if from_ms > std::mem::replace(&mut heard_ms, to_ms) + NUMBER_PAUSE_MS_MAX {
-                            masker = None;
-                        }
-                        let new = if is_transcript { Masker::default } else { Masker::of_answers };
-                        let masker = masker.get_or_insert_with(new);
-                        let (text, language) = (masker.mask(&text), language.tag().to_owned());
-                        Event::Heard(Heard {
-                            from_ms,
-                            to_ms,
-                            text,
-                            language,
-                            phrase,
-                            digits,
-                            level,
-                        })
+            Outgoing::Utterance {
+                from_ms,
+                to_ms,
+                level,
+                is_transcript,
+                recognition,
+                deadlines,
+            } => match finish(recognition, deadlines).await {
+                Ok(None) => Event::Nothing,
+                Ok(Some(Answer { text, language, phrase, digits, .. })) => {
+                    if from_ms > std::mem::replace(&mut heard_ms, to_ms) + NUMBER_PAUSE_MS_MAX {
+                        masker = None;
                     }
-                    Err(error) => {
-                        let reason = format!("{error:#}");
-                        tracing::warn!(reason, "skipped an utterance");
-                        Event::Skipped { from_ms, to_ms, reason }
-                    }
+                    let new = if is_transcript { Masker::default } else { Masker::of_answers };
+                    let masker = masker.get_or_insert_with(new);
+                    let (text, language) = (masker.mask(&text), language.tag().to_owned());
+                    Event::Heard(Heard { from_ms, to_ms, text, language, phrase, digits, level })
                 }
-            }
+                Err(error) => {
+                    let reason = format!("{error:#}");
+                    tracing::warn!(reason, "skipped an utterance");
+                    Event::Skipped { from_ms, to_ms, reason }
+                }
+            },
         };
         if !send(session, &event).await {
             return;
@@ -230,13 +265,43 @@ async fn write(session: &mut Session, mut events: mpsc::Receiver<Outgoing>) {
     }
 }
 
-async fn finish(mut recognition: Recognition, deadline: Instant) -> anyhow::Result<Option<Answer>> {
-    let finished = timeout_at(deadline, &mut recognition.0).await;
-    finished.map_err(|_| anyhow!("recognition is overloaded: it did not finish in time"))??
+async fn finish(mut recognition: Recognition, by: Deadlines) -> anyhow::Result<Option<Answer>> {
+    if let Ok(finished) = timeout_at(by.better, &mut recognition.task).await {
+        return finished?;
+    }
+    let first = timeout_at(by.any, &mut recognition.first).await;
+    match first.map_err(|_| anyhow!("recognition is overloaded: it did not finish in time"))? {
+        Ok(first) => Ok(Some(first)),
+        // The task has ended without one.
+        Err(_) => (&mut recognition.task).await?,
+    }
 }
 
 /// Whether the node is still there and reading.
 async fn send(session: &mut Session, event: &Event) -> bool {
     let text = serde_json::to_string(event).expect("events have only strings and numbers");
     matches!(timeout(IDLE_MAX, session.text(text)).await, Ok(Ok(())))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn the_first_answer_serves_only_if_a_better_one_is_late() {
+        let hour = Duration::from_hours(1);
+        for (patience, text) in [(Duration::ZERO, "first"), (hour, "better")] {
+            let (sender, first) = oneshot::channel();
+            assert!(sender.send(Answer::of("first")).is_ok());
+            let task = tokio::spawn(async move {
+                if patience.is_zero() {
+                    std::future::pending::<()>().await;
+                }
+                Ok(Some(Answer::of("better")))
+            });
+            let deadline = Instant::now() + patience;
+            let by = Deadlines { better: deadline, any: deadline };
+            assert_eq!(finish(Recognition { task, first }, by).await.unwrap().unwrap().text, text);
+        }
+    }
 }

@@ -2,11 +2,15 @@
 //!
 //! Whisper first writes down what it hears, and the menu is searched in that text. This finds phrases inside sentences, and
 //! sees negations. If the text has no phrase, Whisper scores the phrases that it may have misheard.
+//!
+//! The live model misses twice as many Chinese characters as the accurate one. It always answers first, so that nothing depends on
+//! the accurate one, which then hears a Chinese sentence again if there is time.
 
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError, TryLockError};
+use std::time::{Duration, Instant};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, bail};
 use ort::session::RunOptions;
 use tandem_media::resample::Resampler;
 use tandem_speech_api::{Expect, Listen, SAMPLE_RATE};
@@ -18,9 +22,9 @@ use tandem_speech_text::heard::{self, agreement, digits};
 use crate::install::Installed;
 use crate::install::files::Size;
 use crate::outside::Outside;
-use crate::scheduler::{Priority, Scheduler};
+use crate::scheduler::{InTime, Priority, Scheduler};
 use crate::vad::Utterance;
-use crate::whisper::{self, Encoded, Vocabulary, Whisper, Written};
+use crate::whisper::{self, Encoded, Limit, Vocabulary, Whisper, Window, Written};
 
 /// Whisper's own test for silence: this probability of no speech, and a text below this confidence.
 const NO_SPEECH: (f32, f32) = (0.6, -1.0);
@@ -30,8 +34,8 @@ const LANGUAGE_PRIOR: f32 = 3.0;
 pub(crate) const SENTENCE_MS_MIN: u64 = 800;
 /// Without these questions before it, 卡号是四七零一 is written as 太后十四七零一, which is another number.
 const CHINESE_NUMBER_PROMPT: &str = "是昨天还是今天?多少块钱?卡号是多少?";
-/// Fast Chinese, with two tokens for most characters. A longer text is a loop.
-const TOKENS_PER_SECOND_MAX: f32 = 14.0;
+/// The drafts of a Chinese sentence that are followed at once. Its homophones often show only in the characters after them.
+const CHINESE_DRAFTS: usize = 4;
 
 /// What a stream or a file asks about each of its utterances.
 pub(crate) struct Question {
@@ -46,11 +50,34 @@ pub(crate) struct Question {
 }
 
 /// What was said. The text is not masked yet.
+#[derive(Clone)]
 pub(crate) struct Answer {
     pub(crate) text: String,
     pub(crate) language: Language,
     pub(crate) phrase: Option<String>,
     pub(crate) digits: Option<String>,
+    /// How long the model worked.
+    took: Duration,
+}
+
+/// An utterance at Whisper's sample rate.
+struct Sound {
+    audio: Vec<i16>,
+    speech_ms: u64,
+}
+
+impl Sound {
+    fn of(utterance: &Utterance) -> anyhow::Result<Self> {
+        let mut resampler = Resampler::new(SAMPLE_RATE, whisper::SAMPLE_RATE as u32)?;
+        let mut audio = vec![0; resampler.output_samples_max(utterance.audio.len())];
+        let written = resampler.process(&utterance.audio, &mut audio).written;
+        audio.truncate(written);
+        Ok(Self { audio, speech_ms: utterance.ms() })
+    }
+
+    fn is_short(&self) -> bool {
+        self.speech_ms < SENTENCE_MS_MIN
+    }
 }
 
 pub(crate) enum Recognizer {
@@ -63,6 +90,7 @@ pub(crate) struct Local {
     scheduler: Arc<Scheduler<Option<Whisper>, Option<Answer>>>,
     /// Absent if the live model serves for both.
     accurate: Option<Arc<Mutex<Whisper>>>,
+    accurate_is_larger: bool,
 }
 
 impl Recognizer {
@@ -82,7 +110,11 @@ impl Recognizer {
         let live = (0..threads).map(|_| load(installed.live)).collect::<anyhow::Result<_>>()?;
         let accurate = load(installed.accurate.filter(|size| Some(*size) != installed.live))?;
         let accurate = accurate.map(|model| Arc::new(Mutex::new(model)));
-        Ok(Some(Self::Local(Local { scheduler: Scheduler::start(live)?, accurate })))
+        let [live_rank, accurate_rank] =
+            [installed.live, installed.accurate].map(|size| size.map(|size| size as u8));
+        let accurate_is_larger = accurate_rank > live_rank;
+        let scheduler = Scheduler::start(live)?;
+        Ok(Some(Self::Local(Local { scheduler, accurate, accurate_is_larger })))
     }
 
     /// Nothing if it was a noise or a filler. Dropping the future stops the work.
@@ -91,17 +123,14 @@ impl Recognizer {
         question: Arc<Question>,
         utterance: &Utterance,
     ) -> anyhow::Result<Option<Answer>> {
-        let (audio, is_short) = (&utterance.audio, utterance.ms() < SENTENCE_MS_MIN);
-        let mut resampler = Resampler::new(SAMPLE_RATE, whisper::SAMPLE_RATE as u32)?;
-        let mut wide = vec![0; resampler.output_samples_max(audio.len())];
-        let written = resampler.process(audio, &mut wide).written;
-        wide.truncate(written);
+        let sound = Sound::of(utterance)?;
+        let is_short = sound.is_short();
         match self {
             Self::Outside(outside) => {
                 let usual = question.usual_language();
                 let bias = question.bias(usual.unwrap_or(Language::English));
                 let text = outside
-                    .transcribe(&wide, question.fixed_language(is_short), &bias.prompt)
+                    .transcribe(&sound.audio, question.fixed_language(is_short), &bias.prompt)
                     .await?;
                 let text = heard::clean(&text);
                 let has_letters = text.chars().any(char::is_alphabetic);
@@ -112,27 +141,62 @@ impl Recognizer {
             Self::Local(local) => {
                 let accurate = local.accurate.clone().filter(|_| question.accurate);
                 let priority = question.priority;
-                let work = move |live: &mut Option<Whisper>, run: &RunOptions| match &accurate {
-                    Some(model) => question.ask(
-                        &mut model.lock().unwrap_or_else(PoisonError::into_inner),
-                        &wide,
-                        is_short,
-                        run,
-                    ),
-                    None => question.ask(
-                        live.as_mut().context("no live model is installed")?,
-                        &wide,
-                        is_short,
-                        run,
-                    ),
+                let work = move |live: &mut Option<Whisper>, run: &RunOptions| {
+                    let mut accurate = (accurate.as_ref())
+                        .map(|model| model.lock().unwrap_or_else(PoisonError::into_inner));
+                    let model = accurate.as_deref_mut().or(live.as_mut());
+                    let model = model.context("no live model is installed")?;
+                    let answer =
+                        question.ask(model, &sound, question.fixed_language(is_short), run)?;
+                    if let Some(answer) = &answer {
+                        question.note_language(&answer.text, answer.language, is_short);
+                    }
+                    Ok(answer)
                 };
                 local.scheduler.run(priority, Box::new(work)).await
             }
         }
     }
+
+    /// The accurate model's answer, if it is likely to be better than `first` and can be had. Dropping the future stops the work.
+    pub(crate) async fn improve(
+        &self,
+        question: Arc<Question>,
+        utterance: &Utterance,
+        first: &Answer,
+        in_time: InTime,
+    ) -> Option<Answer> {
+        let Self::Local(local) = self else { return None };
+        let accurate = local.accurate.clone().filter(|_| local.accurate_is_larger)?;
+        let priority = first.second_pass(question.expect, utterance.ms())?;
+        let (sound, language) = (Sound::of(utterance).ok()?, first.language);
+        let work = move |_: &mut Option<Whisper>, run: &RunOptions| {
+            // A thread that waited for the model could not be interrupted.
+            let mut model = match accurate.try_lock() {
+                Ok(model) => model,
+                Err(TryLockError::Poisoned(poisoned)) => poisoned.into_inner(),
+                Err(TryLockError::WouldBlock) => bail!("the accurate model is in use"),
+            };
+            question.ask(&mut model, &sound, Some(language), run)
+        };
+        let second = local.scheduler.run_second(priority, first.took, in_time, Box::new(work));
+        second.await.inspect_err(|error| tracing::debug!(%error, "kept the live answer")).ok()?
+    }
 }
 
 impl Answer {
+    /// A word, or a phrase that the flow waits for, is not worth a delay.
+    fn second_pass(&self, expect: Expect, speech_ms: u64) -> Option<Priority> {
+        let is_chinese_sentence = self.language == Language::Chinese
+            && self.phrase.is_none()
+            && speech_ms >= SENTENCE_MS_MIN;
+        match expect {
+            Expect::Choice | Expect::Digits => None,
+            Expect::Sentence => is_chinese_sentence.then_some(Priority::SecondTurn),
+            Expect::Transcript => is_chinese_sentence.then_some(Priority::SecondTranscript),
+        }
+    }
+
     fn unless_empty(self) -> Option<Self> {
         (self.phrase.is_some() || !heard::says_nothing(&self.text)).then_some(self)
     }
@@ -197,24 +261,30 @@ impl Question {
             .then(|| digits::read(&text))
             .flatten();
         let is_open = found == Found::Nothing && digits.is_none();
-        (Answer { text, language, phrase, digits }, is_open)
+        (Answer { text, language, phrase, digits, took: Duration::ZERO }, is_open)
     }
 
+    /// Without `language`, it is detected.
     fn ask(
         &self,
         model: &mut Whisper,
-        audio: &[i16],
-        is_short: bool,
+        sound: &Sound,
+        language: Option<Language>,
         run: &RunOptions,
     ) -> anyhow::Result<Option<Answer>> {
-        let seconds = audio.len() as f32 / whisper::SAMPLE_RATE as f32;
-        // The cost grows with the window, but the shorter it is, the more Whisper repeats itself.
-        let (window, loop_tokens) = match self.expect {
-            Expect::Choice => ((seconds * 2.0).clamp(4.0, 10.0), 3),
-            Expect::Digits => (10.0, 40),
-            Expect::Sentence | Expect::Transcript => (10.0, 16),
+        let began = Instant::now();
+        let seconds = sound.audio.len() as f32 / whisper::SAMPLE_RATE as f32;
+        // With the settings for a sentence, a single word can come out as the prompt.
+        let is_sentence =
+            matches!(self.expect, Expect::Sentence | Expect::Transcript) && !sound.is_short();
+        let window = if is_sentence && language == Some(Language::Chinese) {
+            Window::Condensed
+        } else if self.expect == Expect::Choice {
+            Window::Seconds((seconds * 2.0).clamp(4.0, 10.0).max(seconds + 2.0))
+        } else {
+            Window::Seconds((seconds + 2.0).max(10.0))
         };
-        let mut encoded = model.encode(audio, window.max(seconds + 2.0), run)?;
+        let mut encoded = model.encode(&sound.audio, window, run)?;
         let impression = encoded.impression()?;
         let chinese = impression.chinese
             + match self.usual_language() {
@@ -223,21 +293,23 @@ impl Question {
                 None => 0.0,
             };
         let detected = if chinese > 0.0 { Language::Chinese } else { Language::English };
-        let language = self.fixed_language(is_short).unwrap_or(detected);
-        let tokens_max = 4 + (seconds * TOKENS_PER_SECOND_MAX) as usize;
+        let language = language.unwrap_or(detected);
+        let speech_seconds = sound.speech_ms as f32 / 1e3;
+        let limit = Limit::new(speech_seconds, seconds, self.expect == Expect::Choice);
+        let drafts = if is_sentence && language == Language::Chinese { CHINESE_DRAFTS } else { 1 };
         let bias = self.bias(language);
-        let mut written = encoded.write(language, &bias, tokens_max, loop_tokens)?;
+        let mut written = encoded.write(language, &bias, limit, drafts)?;
         if !bias.prompt.is_empty() && !self.keeps_biased(&written, impression.no_speech) {
-            written = encoded.write(language, &Bias::default(), tokens_max, loop_tokens)?;
+            written = encoded.write(language, &Bias::default(), limit, drafts)?;
         }
         let is_noise = impression.no_speech > NO_SPEECH.0 && written.confidence < NO_SPEECH.1;
         let text = if is_noise { String::new() } else { heard::clean(&written.text) };
-        self.note_language(&text, language, is_short);
         let (mut answer, is_open) = self.understand(&text, language);
         answer.digits = answer.digits.filter(|_| written.complete);
         if is_open && let Some(phrase) = self.score(&mut encoded, &answer)? {
             answer.phrase = Some(phrase.to_owned());
         }
+        answer.took = began.elapsed();
         Ok(answer.unless_empty())
     }
 
@@ -259,5 +331,38 @@ impl Question {
         let phrases: Vec<&str> = candidates.iter().map(Candidate::text).collect();
         let scores = encoded.score(answer.language, &phrases)?;
         Ok(Candidate::choose(&candidates, &scores, is_likely))
+    }
+}
+
+#[cfg(test)]
+impl Answer {
+    pub(crate) fn of(text: &str) -> Self {
+        let (language, text) = (Language::of(text), text.to_owned());
+        Self { text, language, phrase: None, digits: None, took: Duration::ZERO }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_chinese_sentences_are_heard_again() {
+        let sentence = Answer::of("我的卡丢了");
+        assert_eq!(sentence.second_pass(Expect::Sentence, 1_200), Some(Priority::SecondTurn));
+        assert_eq!(
+            sentence.second_pass(Expect::Transcript, 1_200),
+            Some(Priority::SecondTranscript)
+        );
+        let phrase = Answer { phrase: Some("转人工".to_owned()), ..Answer::of("转人工") };
+        for (answer, expect, ms) in [
+            (&sentence, Expect::Choice, 1_200),
+            (&sentence, Expect::Digits, 1_200),
+            (&phrase, Expect::Sentence, 1_200),
+            (&Answer::of("好的"), Expect::Sentence, 400),
+            (&Answer::of("I lost my card"), Expect::Sentence, 1_200),
+        ] {
+            assert_eq!(answer.second_pass(expect, ms), None, "{}", answer.text);
+        }
     }
 }

@@ -2,14 +2,23 @@
 //!
 //! When no thread is free, a new job interrupts a less urgent one, which starts again later. A job whose caller stops waiting is
 //! removed or interrupted. So callers limit the queue: a stream has few utterances open, and each has a deadline.
+//!
+//! A second pass improves an answer that already exists. It gives way to all other work, and begins only if it should end in time.
+
+mod pace;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, anyhow};
+use anyhow::{Context as _, anyhow, ensure};
 use ort::session::RunOptions;
 use tokio::sync::oneshot;
+
+use self::pace::Pace;
 
 /// The most urgent comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -17,70 +26,132 @@ pub(crate) enum Priority {
     Turn,
     Transcript,
     File,
+    SecondTurn,
+    SecondTranscript,
+}
+
+/// When a second pass is of use.
+#[derive(Clone, Copy)]
+pub(crate) struct InTime {
+    /// The last moment at which a thread may come free.
+    pub(crate) start_by: Instant,
+    pub(crate) end_by: Instant,
+}
+
+/// Makes the work of one thread fail.
+pub(crate) trait Switch: Send + Sync + Sized + 'static {
+    fn new() -> anyhow::Result<Self>;
+    fn set(&self, stops: bool) -> anyhow::Result<()>;
+}
+
+impl Switch for RunOptions {
+    fn new() -> anyhow::Result<Self> {
+        Ok(Self::new()?)
+    }
+
+    fn set(&self, stops: bool) -> anyhow::Result<()> {
+        Ok(if stops { self.terminate() } else { self.unterminate() }?)
+    }
 }
 
 /// Orders the jobs: by priority, then by arrival.
 type Place = (Priority, u64);
-/// Takes the thread's own models. It must fail soon after the options are told to terminate.
-type Work<M, T> = Box<dyn Fn(&mut M, &RunOptions) -> anyhow::Result<T> + Send>;
+/// Takes the thread's own models. It must fail soon after the switch is set.
+type Work<M, T, S> = Box<dyn Fn(&mut M, &S) -> anyhow::Result<T> + Send>;
 
-struct Job<M, T> {
-    work: Work<M, T>,
+struct Job<M, T, S> {
+    work: Work<M, T, S>,
     result: oneshot::Sender<anyhow::Result<T>>,
+    second: Option<Second>,
 }
 
-struct Running {
-    options: Arc<RunOptions>,
+#[derive(Clone, Copy)]
+struct Second {
+    /// How long the first pass took.
+    first: Duration,
+    start_by: Instant,
+}
+
+struct Running<S> {
+    switch: Arc<S>,
     interrupted: bool,
 }
 
-impl Running {
+impl<S: Switch> Running<S> {
     fn interrupt(&mut self) {
-        self.interrupted = self.options.terminate().is_ok();
+        self.interrupted = self.switch.set(true).is_ok();
     }
 }
 
-struct Jobs<M, T> {
+struct Jobs<M, T, S> {
     arrived: u64,
-    waiting: BTreeMap<Place, Job<M, T>>,
-    running: BTreeMap<Place, Running>,
+    waiting: BTreeMap<Place, Job<M, T, S>>,
+    running: BTreeMap<Place, Running<S>>,
+    pace: Pace,
 }
 
-pub(crate) struct Scheduler<M, T> {
+pub(crate) struct Scheduler<M, T, S = RunOptions> {
     threads: usize,
-    jobs: Mutex<Jobs<M, T>>,
+    jobs: Mutex<Jobs<M, T, S>>,
     arrival: Condvar,
 }
 
-impl<M: Send + 'static, T: Send + 'static> Scheduler<M, T> {
+impl<M: Send + 'static, T: Send + 'static, S: Switch> Scheduler<M, T, S> {
     /// Starts a thread for each of `models`. They live as long as the process.
     pub(crate) fn start(models: Vec<M>) -> anyhow::Result<Arc<Self>> {
-        let jobs =
-            Mutex::new(Jobs { arrived: 0, waiting: BTreeMap::new(), running: BTreeMap::new() });
+        let (waiting, running) = (BTreeMap::new(), BTreeMap::new());
+        let jobs = Mutex::new(Jobs { arrived: 0, waiting, running, pace: Pace::default() });
         let scheduler = Arc::new(Self { threads: models.len(), jobs, arrival: Condvar::new() });
         for mut models in models {
-            let (scheduler, options) = (Arc::clone(&scheduler), Arc::new(RunOptions::new()?));
+            let (scheduler, switch) = (Arc::clone(&scheduler), Arc::new(S::new()?));
             std::thread::Builder::new().name("recognition".to_owned()).spawn(move || {
                 loop {
-                    scheduler.run_next(&mut models, &options);
+                    scheduler.run_next(&mut models, &switch);
                 }
             })?;
         }
         Ok(scheduler)
     }
 
-    pub(crate) async fn run(&self, priority: Priority, work: Work<M, T>) -> anyhow::Result<T> {
-        let (result, receiver) = oneshot::channel();
-        let place = self.add(priority, Job { work, result });
-        let mut ticket = Ticket { scheduler: self, place, receiver };
+    pub(crate) async fn run(&self, priority: Priority, work: Work<M, T, S>) -> anyhow::Result<T> {
+        let mut ticket = self.add(priority, work, None);
         (&mut ticket.receiver).await.context("the job was lost")?
     }
 
-    fn add(&self, priority: Priority, job: Job<M, T>) -> Place {
+    /// Runs the second pass of a job that took `first`. It fails as soon as it cannot be expected to end in time.
+    pub(crate) async fn run_second(
+        &self,
+        priority: Priority,
+        first: Duration,
+        in_time: InTime,
+        work: Work<M, T, S>,
+    ) -> anyhow::Result<T> {
+        let now = Instant::now();
+        let expected = self.lock().pace.expected(first, now);
+        ensure!(now + expected < in_time.end_by, "it would take {expected:?}, which is too long");
+        let start_by = in_time.start_by.min(now + (in_time.end_by - (now + expected)));
+        let mut ticket = self.add(priority, work, Some(Second { first, start_by }));
+        let result = tokio::time::timeout_at(start_by.into(), &mut ticket.receiver).await;
+        let result = if let Ok(result) = result {
+            result
+        } else {
+            ensure!(!self.lock().waiting.contains_key(&ticket.place), "no thread is free");
+            (&mut ticket.receiver).await
+        };
+        result.context("the job was lost")?
+    }
+
+    fn add(
+        &self,
+        priority: Priority,
+        work: Work<M, T, S>,
+        second: Option<Second>,
+    ) -> Ticket<'_, M, T, S> {
+        let (result, receiver) = oneshot::channel();
         let mut jobs = self.lock();
         jobs.arrived += 1;
         let place = (priority, jobs.arrived);
-        jobs.waiting.insert(place, job);
+        jobs.waiting.insert(place, Job { work, result, second });
         let ahead = jobs.waiting.range(..place).count();
         let busy: Vec<_> = jobs.running.iter_mut().filter(|(_, job)| !job.interrupted).collect();
         if busy.len() + ahead >= self.threads
@@ -89,23 +160,29 @@ impl<M: Send + 'static, T: Send + 'static> Scheduler<M, T> {
             least.interrupt();
         }
         self.arrival.notify_one();
-        place
+        Ticket { scheduler: self, place, receiver }
     }
 
-    fn run_next(&self, models: &mut M, options: &Arc<RunOptions>) {
+    fn run_next(&self, models: &mut M, switch: &Arc<S>) {
         let jobs = self.arrival.wait_while(self.lock(), |jobs| jobs.waiting.is_empty());
         let mut jobs = jobs.unwrap_or_else(PoisonError::into_inner);
         let (place, job) = jobs.waiting.pop_first().expect("the wait ended");
-        let _the_job_reports_it = options.unterminate();
-        jobs.running.insert(place, Running { options: Arc::clone(options), interrupted: false });
+        let _the_job_reports_it = switch.set(false);
+        jobs.running.insert(place, Running { switch: Arc::clone(switch), interrupted: false });
         drop(jobs);
 
-        let result = catch_unwind(AssertUnwindSafe(|| (job.work)(models, options)))
+        let began = Instant::now();
+        let result = catch_unwind(AssertUnwindSafe(|| (job.work)(models, switch)))
             .unwrap_or_else(|_| Err(anyhow!("recognition panicked")));
 
-        let mut jobs = self.lock();
+        let (mut jobs, now) = (self.lock(), Instant::now());
+        if let Some(second) = job.second {
+            jobs.pace.note(second.first, now - began, result.is_ok(), now);
+        }
         let interrupted = jobs.running.remove(&place).is_some_and(|job| job.interrupted);
-        if interrupted && result.is_err() && !job.result.is_closed() {
+        let is_wanted =
+            !job.result.is_closed() && job.second.is_none_or(|second| now < second.start_by);
+        if interrupted && result.is_err() && is_wanted {
             jobs.waiting.insert(place, job);
         } else {
             let _nobody_waits = job.result.send(result);
@@ -113,20 +190,20 @@ impl<M: Send + 'static, T: Send + 'static> Scheduler<M, T> {
     }
 }
 
-impl<M, T> Scheduler<M, T> {
-    fn lock(&self) -> MutexGuard<'_, Jobs<M, T>> {
+impl<M, T, S> Scheduler<M, T, S> {
+    fn lock(&self) -> MutexGuard<'_, Jobs<M, T, S>> {
         self.jobs.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 /// Withdraws a job when its caller stops waiting.
-struct Ticket<'a, M, T> {
-    scheduler: &'a Scheduler<M, T>,
+struct Ticket<'a, M, T, S: Switch> {
+    scheduler: &'a Scheduler<M, T, S>,
     place: Place,
     receiver: oneshot::Receiver<anyhow::Result<T>>,
 }
 
-impl<M, T> Drop for Ticket<'_, M, T> {
+impl<M, T, S: Switch> Drop for Ticket<'_, M, T, S> {
     fn drop(&mut self) {
         self.receiver.close();
         let mut jobs = self.scheduler.lock();
@@ -134,47 +211,5 @@ impl<M, T> Drop for Ticket<'_, M, T> {
         if let Some(running) = jobs.running.get_mut(&self.place) {
             running.interrupt();
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::sync::atomic::{AtomicBool, Ordering};
-
-    use tokio::sync::mpsc;
-
-    use super::*;
-    use crate::install::Installed;
-    use crate::whisper::{Vocabulary, Whisper};
-
-    #[tokio::test]
-    async fn a_turn_interrupts_a_file_and_the_file_starts_again() {
-        let models = std::env::var_os("TANDEM_SPEECH_MODELS");
-        let models = std::path::PathBuf::from(
-            models.expect("TANDEM_SPEECH_MODELS is not set: run `make speech-models`"),
-        );
-        let size = Installed::read(&models).unwrap().live.unwrap();
-        let vocabulary = Arc::new(Vocabulary::read(&models).unwrap());
-        let scheduler = Scheduler::start(vec![Whisper::load(&models, size, &vocabulary).unwrap()]);
-        let scheduler = scheduler.unwrap();
-        let ((began, mut beginnings), turn_ran) = (mpsc::channel(2), Arc::<AtomicBool>::default());
-        let may_end = Arc::clone(&turn_ran);
-        let file = move |model: &mut Whisper, run: &RunOptions| {
-            began.try_send(())?;
-            while !may_end.load(Ordering::SeqCst) {
-                model.encode(&[], 1.0, run)?;
-            }
-            Ok("file")
-        };
-        let turn = move |model: &mut Whisper, run: &RunOptions| {
-            model.encode(&[], 1.0, run)?;
-            turn_ran.store(true, Ordering::SeqCst);
-            Ok("turn")
-        };
-        let (file, turn) = tokio::join!(scheduler.run(Priority::File, Box::new(file)), async {
-            beginnings.recv().await;
-            scheduler.run(Priority::Turn, Box::new(turn)).await
-        });
-        assert_eq!((file.unwrap(), turn.unwrap(), beginnings.len()), ("file", "turn", 1));
     }
 }

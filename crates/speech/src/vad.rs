@@ -29,6 +29,8 @@ const SPEECH_MIN: usize = 3;
 const CONTINUES: usize = 800 / FRAME_MS;
 /// The silence that ends a sentence or a number: half a second of thought, and the soft sounds on both sides of it.
 const SENTENCE_END: usize = 680 / FRAME_MS;
+/// How long after `Paused` a sentence ends.
+pub(crate) const PAUSE_TO_SENTENCE_END_MS: u64 = ((SENTENCE_END - PAUSE) * FRAME_MS) as u64;
 /// From this length on, any pause ends a line of a transcript.
 const LINE_LONG: usize = 7_000 / FRAME_MS;
 /// An utterance is cut here, and the rest becomes the next one.

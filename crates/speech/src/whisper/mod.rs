@@ -1,7 +1,9 @@
 //! Runs Whisper on one utterance: detects the language, writes down the words, and scores phrases.
 
 pub(crate) mod convert;
+mod loops;
 mod onnx;
+mod search;
 mod tokens;
 
 use std::path::Path;
@@ -11,10 +13,11 @@ use anyhow::Context as _;
 use ort::session::{RunOptions, Session, SessionInputValue};
 use ort::value::{DynValue, Tensor, TensorRef};
 use tandem_speech_text::Language;
-use tandem_speech_text::heard::terms::Bias;
 
+pub(crate) use self::loops::Limit;
+pub(crate) use self::search::Written;
 pub(crate) use self::tokens::Vocabulary;
-use self::tokens::{CHINESE, END, ENGLISH, NO_SPEECH, NO_TIMESTAMPS, PREVIOUS_TEXT, START};
+use self::tokens::{CHINESE, ENGLISH, NO_SPEECH, NO_TIMESTAMPS, PREVIOUS_TEXT, START};
 use self::tokens::{TRANSCRIBE, Token};
 use crate::install::files::Size;
 use crate::runtime;
@@ -22,14 +25,12 @@ use crate::runtime;
 pub(crate) const SAMPLE_RATE: usize = 16_000;
 const SAMPLES_PER_POSITION: usize = 320;
 const HEAD_WIDTH: usize = 64;
-/// Half of the decoder's 448 positions, as in Whisper's own implementation.
-const TEXT_TOKENS_MAX: usize = 224;
+/// The encoder's positions in the 30 seconds that Whisper was trained on.
+const POSITIONS: usize = 1_500;
+/// The positions of silence in a [`Window::Condensed`]: those that follow the audio, and those that stand for the rest.
+const CONDENSED_SILENCE: (usize, usize) = (25, 100);
 /// Tokens of the phrases that are scored in one run.
 const SCORED_TOKENS_MAX: usize = 64;
-/// With the opening and the longest text, a prompt has to fit into the decoder's positions.
-const PROMPT_TOKENS_MAX: usize = 200;
-/// Added to the log-probability of a foreign term's first token, and of each further one. With 3, 一体式 became "ETC".
-const TERM_BONUS: [f32; 2] = [2.0, 4.0];
 const MASKED: f32 = -1e9;
 
 /// The paths of the encoder and the decoder. The number goes up whenever `convert` changes what it writes.
@@ -61,40 +62,49 @@ pub(crate) struct Impression {
     pub(crate) no_speech: f32,
 }
 
-pub(crate) struct Written {
-    pub(crate) text: String,
-    /// The mean log-probability of the tokens.
-    pub(crate) confidence: f32,
-    /// The model came to an end by itself, and did not go round in circles.
-    pub(crate) complete: bool,
+/// How the audio is padded. The cost grows with the length, but the shorter it is, the more Whisper repeats itself.
+#[derive(Clone, Copy)]
+pub(crate) enum Window {
+    /// To this length, which is at most 30.
+    Seconds(f32),
+    /// With 2.5 seconds of silence, whose positions are spread over the whole 30.
+    Condensed,
+}
+
+impl Window {
+    fn positions(self, samples: usize) -> Vec<usize> {
+        match self {
+            Self::Seconds(seconds) => {
+                (0..(seconds * SAMPLE_RATE as f32) as usize / SAMPLES_PER_POSITION).collect()
+            }
+            Self::Condensed => {
+                let (near, far) = CONDENSED_SILENCE;
+                let dense = (samples / SAMPLES_PER_POSITION + near).min(POSITIONS - far - 1);
+                let spread = (1..=far).map(|at| dense + at * (POSITIONS - 1 - dense) / far);
+                (0..dense).chain(spread).collect()
+            }
+        }
+    }
 }
 
 /// The result of one run of the decoder.
 struct Step {
     scores: DynValue,
-    best: Token,
+    best: DynValue,
     past: Vec<DynValue>,
 }
 
 impl Step {
-    fn score(&self, row: usize, token: Token) -> anyhow::Result<f32> {
-        Ok(self.scores.try_extract_tensor::<f32>()?.1[row * tokens::COUNT + token])
+    fn scores(&self, row: usize) -> anyhow::Result<&[f32]> {
+        Ok(&self.scores.try_extract_tensor::<f32>()?.1[row * tokens::COUNT..][..tokens::COUNT])
     }
 
-    /// Makes a token that begins or continues one of the terms the best, if it nearly is.
-    fn favour(mut self, terms: &[Vec<Token>], text: &[Token]) -> anyhow::Result<Self> {
-        let mut highest = self.score(0, self.best)?;
-        for term in terms {
-            for (at, token) in
-                term.iter().enumerate().filter(|(at, _)| text.ends_with(&term[..*at]))
-            {
-                let score = self.score(0, *token)? + TERM_BONUS[at.min(1)];
-                if score > highest {
-                    (self.best, highest) = (*token, score);
-                }
-            }
-        }
-        Ok(self)
+    fn score(&self, row: usize, token: Token) -> anyhow::Result<f32> {
+        Ok(self.scores(row)?[token])
+    }
+
+    fn best(&self, row: usize) -> anyhow::Result<Token> {
+        Ok(self.best.try_extract_tensor::<i64>()?.1[row] as Token)
     }
 }
 
@@ -108,19 +118,21 @@ impl Whisper {
         Ok(Self { encoder: encoder?, decoder: decoder?, vocabulary: Arc::clone(vocabulary) })
     }
 
-    /// Encodes the audio, padded to `window_seconds` (at most 30). `run` can interrupt this and all that follows.
+    /// Encodes the audio. `run` can interrupt this and all that follows.
     pub(crate) fn encode<'a>(
         &'a mut self,
         audio: &[i16],
-        window_seconds: f32,
+        window: Window,
         run: &'a RunOptions,
     ) -> anyhow::Result<Encoded<'a>> {
-        let positions = (window_seconds * SAMPLE_RATE as f32) as usize / SAMPLES_PER_POSITION;
+        let positions = window.positions(audio.len());
         let mut samples: Vec<f32> =
             audio.iter().map(|sample| f32::from(*sample) / 32_768.0).collect();
-        samples.resize(positions * SAMPLES_PER_POSITION, 0.0);
-        let inputs =
-            [Tensor::from_array(([samples.len()], samples))?.into(), integers(0..positions)?];
+        samples.resize(positions.len() * SAMPLES_PER_POSITION, 0.0);
+        let inputs = [
+            Tensor::from_array(([samples.len()], samples))?.into(),
+            integers(positions.into_iter())?,
+        ];
         let outputs = self.encoder.run_with_options(inputs, run)?;
         let audio: Vec<DynValue> = outputs.into_iter().map(|(_, value)| value).collect();
         let heads = audio[0].shape()[0] as usize;
@@ -130,41 +142,10 @@ impl Whisper {
 
 impl Encoded<'_> {
     pub(crate) fn impression(&mut self) -> anyhow::Result<Impression> {
-        let step = self.extend(&[START], None)?;
+        let step = self.begin(&[START])?;
         Ok(Impression {
             chinese: step.score(0, CHINESE)? - step.score(0, ENGLISH)?,
             no_speech: step.score(0, NO_SPEECH)?.exp(),
-        })
-    }
-
-    /// Takes the best token until the text ends, has `tokens_max` tokens, or ends in `loop_tokens` tokens of repetition.
-    pub(crate) fn write(
-        &mut self,
-        language: Language,
-        bias: &Bias<'_>,
-        tokens_max: usize,
-        loop_tokens: usize,
-    ) -> anyhow::Result<Written> {
-        let terms: Vec<_> = bias.foreign.iter().map(|term| self.vocabulary.encode(term)).collect();
-        let mut prompt = Vec::from_iter((!bias.prompt.is_empty()).then_some(PREVIOUS_TEXT));
-        prompt.extend(self.vocabulary.encode(&bias.prompt).into_iter().take(PROMPT_TOKENS_MAX));
-        prompt.extend(opening(language));
-        let mut step = self.extend(&prompt, None)?.favour(&terms, &[])?;
-        let (mut text, mut sum) = (Vec::new(), step.score(0, step.best)?);
-        let mut kept = None;
-        while step.best != END && text.len() < tokens_max.min(TEXT_TOKENS_MAX) {
-            text.push(step.best);
-            kept = without_loop(&text, loop_tokens);
-            if kept.is_some() {
-                break;
-            }
-            step = self.extend(&[step.best], Some(step.past))?.favour(&terms, &text)?;
-            sum += step.score(0, step.best)?;
-        }
-        Ok(Written {
-            text: self.vocabulary.decode(&text[..kept.unwrap_or(text.len())]),
-            confidence: sum / (text.len() + 1) as f32,
-            complete: step.best == END,
         })
     }
 
@@ -224,14 +205,14 @@ impl Encoded<'_> {
         Ok(scores)
     }
 
-    /// Appends tokens to those of `past`, and scores what follows the last one.
-    fn extend(&mut self, tokens: &[Token], past: Option<Vec<DynValue>>) -> anyhow::Result<Step> {
-        let before = past.as_ref().map_or(0, |past| past[0].shape()[2] as usize - 1);
-        let positions: Vec<usize> = (before..before + tokens.len()).collect();
-        self.decode((tokens, &positions), |row, column| column <= row, tokens.len() - 1, past)
+    /// Scores what follows the tokens.
+    fn begin(&mut self, tokens: &[Token]) -> anyhow::Result<Step> {
+        let positions: Vec<usize> = (0..tokens.len()).collect();
+        self.decode((tokens, &positions), |row, column| column <= row, tokens.len() - 1, None)
     }
 
-    /// Runs the decoder. `sees` says which new tokens each one attends to. Rows of scores begin at the token `first_row`.
+    /// Runs the decoder. `sees` says which tokens each new one attends to, counted from the first of the past. Rows of scores
+    /// begin at the new token `first_row`.
     fn decode(
         &mut self,
         (tokens, positions): (&[Token], &[usize]),
@@ -244,8 +225,8 @@ impl Encoded<'_> {
         let mut mask = Vec::with_capacity(new * (before + new));
         for row in 0..new {
             mask.push(MASKED);
-            mask.extend(std::iter::repeat_n(0.0, before - 1));
-            mask.extend((0..new).map(|column| if sees(row, column) { 0.0 } else { MASKED }));
+            let columns = 0..before - 1 + new;
+            mask.extend(columns.map(|column| if sees(row, column) { 0.0 } else { MASKED }));
         }
         // In the order in which `convert` declares them.
         let mut inputs = vec![
@@ -261,7 +242,7 @@ impl Encoded<'_> {
         let outputs = self.decoder.run_with_options(&inputs[..], self.run)?;
         let mut past: Vec<DynValue> = outputs.into_iter().map(|(_, value)| value).collect();
         let (best, scores) = past.pop().zip(past.pop()).context("the decoder has no outputs")?;
-        Ok(Step { scores, best: best.try_extract_tensor::<i64>()?.1[0] as Token, past })
+        Ok(Step { scores, best, past })
     }
 
     /// A tensor cannot be empty, so the past begins with one place that the mask hides.
@@ -283,13 +264,4 @@ fn opening(language: Language) -> [Token; 4] {
 fn integers(values: impl Iterator<Item = usize>) -> ort::Result<SessionInputValue<'static>> {
     let values: Vec<i64> = values.map(|value| value as i64).collect();
     Ok(Tensor::from_array(([values.len()], values))?.into())
-}
-
-/// If the text ends in three or more copies of something, together `loop_tokens` or longer: its length with one copy.
-fn without_loop(text: &[Token], loop_tokens: usize) -> Option<usize> {
-    (1..=text.len() / 3).find_map(|period| {
-        let last = &text[text.len() - period..];
-        let copies = text.rchunks_exact(period).take_while(|copy| *copy == last).count();
-        (copies >= 3 && copies * period >= loop_tokens).then(|| text.len() - (copies - 1) * period)
-    })
 }

@@ -61,6 +61,13 @@ impl Vocabulary {
         bytes.utf8_chunks().map(|chunk| chunk.valid()).collect::<String>().trim().to_owned()
     }
 
+    /// One for each Chinese character that begins in the token, or one if it has letters or digits.
+    pub(super) fn syllables(&self, token: Token) -> usize {
+        let bytes = self.bytes.get(token).into_iter().flatten();
+        let characters = bytes.clone().filter(|byte| (0xE4..=0xE9).contains(*byte)).count();
+        characters.max(bytes.clone().any(u8::is_ascii_alphanumeric).into())
+    }
+
     /// Splits before each space and between letters, digits and marks, then merges pairs of bytes.
     pub(super) fn encode(&self, text: &str) -> Vec<Token> {
         let class = |c: char| (c.is_alphabetic() || c == '\'', c.is_numeric());
