@@ -12,7 +12,7 @@ use crate::script::Script;
 /// The POSTs that take no `Idempotency-Key`, by their reason. Those with a word of [`TRIALS`] need no entry.
 const WITHOUT_KEY: [&str; 4] = [
     // They only read.
-    "configuration/draft configuration/people knowledge/documents reports/contacts reports/run route",
+    "configuration/draft configuration/people knowledge/documents orders/suggestions reports/contacts reports/run route",
     // They change a state or remove something, and create nothing.
     "bots/misunderstood/dismiss call-limits/raise
      clock demo/lost-node file-store/accept-loss

@@ -12674,6 +12674,11 @@ export type OrderGroup = {
 };
 
 /**
+ * What another order has in common with this one.
+ */
+export type OrderLikeness = "reporter" | "field" | "text";
+
+/**
  * A message that goes by a channel, or that a partner passes on.
  */
 export type OrderNotice = {
@@ -12862,6 +12867,58 @@ export type OrderStep = {
    * `withdrawn`, `undelivered` or `erased`. Sales orders have further events.
    */
   what: string;
+};
+
+/**
+ * What is known of an order that may be needed.
+ */
+export type OrderSuggestionQuery = {
+  /**
+   * The variables of the call or the `data` of the conversation, with what the bot has handed over.
+   */
+  collected?: Record<string, string>;
+  /**
+   * The id of the reporter's customer record. The access log records a search for it.
+   */
+  customer?: string | null;
+  /**
+   * The fields that have been filled in.
+   */
+  fields?: Record<string, string>;
+  /**
+   * The reporter's telephone number. The access log records a search for it.
+   */
+  phone?: string | null;
+  /**
+   * Whether the text comes from speech recognition.
+   */
+  spoken?: boolean;
+  /**
+   * The customer's words, a message on each line, or the description so far. The first 2,000 characters are read.
+   */
+  text?: string;
+  /**
+   * The type that has been chosen.
+   */
+  type?: string | null;
+};
+
+/**
+ * What may help with an order.
+ */
+export type OrderSuggestions = {
+  /**
+   * The same for the chosen type, if you may open it.
+   */
+  chosen?: SuggestedOrder | null;
+  /**
+   * Up to five open orders that you may see.
+   */
+  similar: Array<SimilarOrder>;
+  /**
+   * Up to two types that you may open, the likeliest first. Empty if none is likely.
+   */
+  types: Array<SuggestedOrder>;
 };
 
 /**
@@ -17795,6 +17852,20 @@ export type SignOutQuery = {
 };
 
 /**
+ * An open order that may be about the same matter.
+ */
+export type SimilarOrder = {
+  /**
+   * The order, without its reporter.
+   */
+  order: WorkOrder;
+  /**
+   * What it has in common.
+   */
+  same: OrderLikeness;
+};
+
+/**
  * Whether a message was received or sent.
  */
 export type SipDirection = "in" | "out";
@@ -18562,6 +18633,32 @@ export type Story = {
    * The dialled number.
    */
   to: string;
+};
+
+/**
+ * The beginning of an order.
+ */
+export type SuggestedOrder = {
+  /**
+   * Valid values for its fields, by their ids.
+   */
+  fields: Record<string, string>;
+  /**
+   * Whether the bot was about to open it.
+   */
+  from_bot: boolean;
+  /**
+   * The telephone number that the customer has given.
+   */
+  phone?: string | null;
+  /**
+   * The description that the customer has given the bot.
+   */
+  text?: string | null;
+  /**
+   * Its type.
+   */
+  type: string;
 };
 
 /**
@@ -21105,6 +21202,7 @@ export interface Routes {
   "GET /orders/export.{format}": { takes: { path: { format: string; }; query?: { after?: string | null; descending?: boolean; for_customer?: string | null; from?: number | null; language?: CentreLanguage | null; limit?: number | null; major?: boolean | null; offset?: number | null; phone?: string | null; q?: string | null; sort?: OrderSort | null; source?: string | null; state?: OrderState | null; to?: number | null; tray?: Tray; type?: string | null; unit?: string | null; zone?: string | null; } }; gives: string };
   "POST /orders/import": { takes: { query?: { answers?: string | null; background?: boolean; encoding?: string | null; feedback?: boolean; mapping?: string | null; partner?: string | null; preview?: boolean; type?: string | null; zone?: string | null; }; body: Blob }; gives: OrdersImported | JobView };
   "GET /orders/setup": { takes: { }; gives: OrderSetup };
+  "POST /orders/suggestions": { takes: { json: OrderSuggestionQuery }; gives: OrderSuggestions };
   "DELETE /orders/views": { takes: { query: { name: string; shared?: boolean; } }; gives: Array<SavedView> };
   "GET /orders/views": { takes: { }; gives: Array<SavedView> };
   "PUT /orders/views": { takes: { json: SavedView }; gives: Array<SavedView> };

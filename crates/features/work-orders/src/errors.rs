@@ -28,6 +28,7 @@ tandem_protocol::errors! {
     pub(crate) order_description_missing(): BadRequest, "an order needs a text that says what is wanted", "请填写工单内容";
     pub(crate) order_field_missing(field): BadRequest, "{field} is needed", "请填写{field}";
     pub(crate) order_too_many_files(limit): TooLarge, "an order has at most {limit} files", "一张工单最多 {limit} 个附件";
+    pub(crate) order_values_too_many(limit): TooLarge, "`fields` and `collected` have at most {limit} values each", "`fields` 和 `collected` 各最多 {limit} 个值";
     pub(crate) order_field_unknown(kind, name): NotAllowed, "the type {kind} has no field {name:?}", "类型 {kind} 没有字段 {name}";
     pub(crate) order_field_file_unknown(field): NotAllowed, "{field} is none of the order's files", "{field}须为本工单的附件";
     pub(crate) order_import_failed(lines): BadRequest, "nothing was imported\n{lines}", "未导入任何内容：\n{lines}";

@@ -189,7 +189,7 @@ impl Feature for Orders {
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {
-        vec![http::files::ROUTES, http::table::ROUTES, http::ROUTES]
+        vec![http::files::ROUTES, http::table::ROUTES, http::suggestions::ROUTES, http::ROUTES]
     }
 
     fn can_read_file<'a>(

@@ -27,10 +27,14 @@ pub fn of(text: &str) -> BTreeSet<String> {
         found.extend(DICTIONARY.cut(run, false).into_iter().map(|token| token.word.to_owned()));
     }
     found.retain(|word| {
-        let is_stop_word = STOP_WORDS.split(' ').any(|stop_word| stop_word == word);
-        !is_stop_word && word.len() > 2 && word.chars().count() > 1 && word.parse::<u64>().is_err()
+        !is_common(word) && word.chars().count() > 1 && word.parse::<u64>().is_err()
     });
     found
+}
+
+/// Whether a word says nothing about the matter.
+pub(crate) fn is_common(word: &str) -> bool {
+    word.len() <= 2 || STOP_WORDS.split(' ').any(|stop_word| stop_word == word)
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@
 //! state, `opening` and `actions` are what people do, `merge` merges and splits, `clock` what time does, `partners`
 //! what partners do, `routing` what queues do, `jobs` what takes many commands.
 //! [`sales`] and [`satisfaction`] are what other features call.
-//! [`query`], [`list`], [`replies`], [`reports`], [`sheets`] and [`audit`] only read.
+//! [`query`], [`list`], [`replies`], [`reports`], [`sheets`], [`audit`], `similar` and `suggestions` only read.
 
 mod actions;
 mod alarms;
@@ -51,9 +51,11 @@ pub mod settings;
 pub mod setup;
 pub mod shared;
 pub mod sheets;
+mod similar;
 mod staff;
 mod step;
 mod subscriber;
+mod suggestions;
 #[cfg(test)]
 mod tests;
 mod timeline;

@@ -7,10 +7,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::level::Level as _;
 use tandem_protocol::words::Role;
+use tandem_store::all;
 use tandem_store::files::{self, StoredFile};
 use tandem_store::outbox::{self, DeliveryView};
 use tandem_store::search::{Question, Search};
-use tandem_store::{all, words};
 
 use super::actions::needs_words;
 use super::confidential::{Mask, revealed_to};
@@ -19,16 +19,13 @@ use super::order::{self, Reporter, SUBJECT, WorkOrder};
 use super::replies::{self, OrderReply};
 use super::rights::{Person, fits, next_stages};
 use super::setup::Setup;
+use super::similar::{Matter, identifiers};
 use super::view::OrderView;
 use crate::permissions::OPEN_ORDERS;
-use crate::settings::{Holds, Office, OrderType, Unit, Verb};
+use crate::settings::{Office, OrderType, Unit, Verb};
 
 /// Steps of a history that are shown: the latest.
 const STEPS_MAX: i64 = 1_000;
-
-/// Orders that are offered as duplicates, and how many are looked at for that.
-const DUPLICATES_MAX: usize = 5;
-const CANDIDATES: usize = 30;
 
 /// Something that happened to a work order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -129,18 +126,20 @@ impl<'a> Viewer<'a> {
         Person::of(&self.setup, &self.id, self.role)
     }
 
+    /// The types of which they may open orders. That takes an office for the type, so they also see all its orders.
+    pub(super) fn openable(&self) -> Vec<&OrderType> {
+        let person = self.person();
+        let blank =
+            |kind: &OrderType| WorkOrder { kind: kind.id.to_string(), ..WorkOrder::default() };
+        let types = self.setup.types.iter();
+        types.filter(|kind| person.may(Verb::Open, &blank(kind), kind, true)).collect()
+    }
+
     /// What is configured.
     #[must_use]
     pub fn setup(&self) -> OrderSetup {
-        let blank =
-            |kind: &OrderType| WorkOrder { kind: kind.id.to_string(), ..WorkOrder::default() };
-        let open = self
-            .setup
-            .types
-            .iter()
-            .filter(|kind| self.person().may(Verb::Open, &blank(kind), kind, true));
         OrderSetup {
-            may_open: open.map(|kind| kind.id.to_string()).collect(),
+            may_open: self.openable().iter().map(|kind| kind.id.to_string()).collect(),
             types: self.setup.types.clone(),
             units: self.setup.units.clone(),
             partners: self.setup.partners.keys().cloned().collect(),
@@ -268,46 +267,16 @@ impl<'a> Viewer<'a> {
         order: &WorkOrder,
         kind: &OrderType,
     ) -> rusqlite::Result<Vec<WorkOrder>> {
-        let telling =
-            kind.field.iter().filter(|field| [Holds::Plate, Holds::Place].contains(&field.holds));
-        let telling: Vec<&str> =
-            telling.filter_map(|field| Some(&**order.fields.get(field.id.as_str())?)).collect();
-        let (text, marks) =
-            (&format!("{} {}", telling.join(" "), order.text), vec![vec!["open".to_owned()]]);
-        let question =
-            Question { subject: SUBJECT, text, needs_all: false, marks, limit: CANDIDATES };
-        // The order must open while the index is being built.
-        let alike = if search.is_complete() { self.search(search, question)? } else { Vec::new() };
-        let of_caller = "phone = ?1 AND ending IS NULL ORDER BY number DESC LIMIT 6";
-        let (mut found, person) = (Vec::new(), self.person());
-        for other in order::those(self.from, of_caller, [&order.reporter.phone])? {
-            if person.knows_reporter(self.from, &other)?
-                && person.knows_reporter(self.from, order)?
-            {
-                found.push(other);
-            }
-        }
-        let words = |of: &WorkOrder| {
-            words::asked(&of.text).into_iter().collect::<std::collections::BTreeSet<_>>()
+        let shown = self.person().hidden(self.from, order)?.apply(order.clone());
+        let matter = Matter {
+            number: Some(order.number),
+            text: &shown.text,
+            is_generated: order.source == crate::step::SOURCE,
+            identifiers: identifiers(kind, &shown.fields).collect(),
+            phone: shown.reporter.phone.as_deref(),
+            customer: None,
         };
-        let own = words(order);
-        for number in alike {
-            let is_same = |other: &WorkOrder| {
-                // Two texts from flows share the words of their template.
-                let are_generated =
-                    order.source == crate::step::SOURCE && other.source == order.source;
-                !are_generated && words(other).intersection(&own).count() * 2 > own.len()
-                    || other.fields.values().any(|value| telling.contains(&&**value))
-            };
-            if found.iter().all(|known| known.number != number) {
-                found.extend(order::read(self.from, number)?.filter(is_same));
-            }
-        }
-        found.retain(|other| {
-            other.number != order.number && other.closed.is_none() && person.sees(other)
-        });
-        let shown = |other| Ok(listed(person.hidden(self.from, &other)?.apply(other)));
-        found.into_iter().take(DUPLICATES_MAX).map(shown).collect()
+        Ok(self.similar(search, &matter)?.into_iter().map(|(other, _)| other).collect())
     }
 
     /// A file of an order that they see, or of one that was merged into it.

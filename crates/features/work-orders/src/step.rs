@@ -19,10 +19,10 @@ use crate::settings::{OrderType, Verb};
 /// The source of the orders that flows open.
 pub(crate) const SOURCE: &str = "flow";
 
-const FIND: Operation = Operation::new("find", 1);
+pub(crate) const FIND: Operation = Operation::new("find", 1);
 const URGE: Operation = Operation::new("urge", 2);
 const RATE: Operation = Operation::new("rate", 3);
-const OPEN: Operation = Operation::new("open", 4);
+pub(crate) const OPEN: Operation = Operation::new("open", 4);
 
 pub(crate) const ORDER: StepKind = StepKind {
     name: "order",

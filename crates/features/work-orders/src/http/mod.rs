@@ -4,6 +4,7 @@
 //! written down before they are answered.
 
 pub(crate) mod files;
+pub(crate) mod suggestions;
 pub(crate) mod table;
 
 use std::collections::BTreeSet;

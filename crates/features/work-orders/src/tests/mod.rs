@@ -15,6 +15,7 @@ mod replies;
 mod retention;
 mod staff;
 mod stress;
+mod suggestions;
 mod table;
 
 /// This feature, and those that it reads.
