@@ -132,7 +132,23 @@ test("a customer's chat reaches the agent, the report and the examples", async (
 
   await page.goto(`http://${SERVER}/#/inbox/1`);
   await expect(page.getByTestId("hand-over")).toContainText(/Report a lost card.*Card number4701/);
+  await expect(page.getByTestId("order-suggestions")).toContainText(/File as Loss.*Lost card: 4701/);
   await expect(page.locator("main")).not.toContainText("8642");
+
+  await clicks("New order (Alt+O)");
+  await expect(page.getByLabel("Lost card", { exact: true })).toHaveValue("4701");
+  await clicks("Create order");
+  await expect(page.getByTestId("order-suggestions")).toContainText(/Similar open orders.*1001.*wallet vanished/);
+  await page.goto(`http://${SERVER}/#/orders/new`);
+  await fills("Description", "Lost card 5802, call me on 13800138000");
+  await expect(page.getByTestId("order-suggestions")).toContainText("Lost card: 5802 · Phone: 13800138000");
+  await expect(page.getByLabel("Description")).toBeFocused();
+  expect(await serious(page)).toEqual([]);
+  await fills("Lost card", "5803");
+  await clicks("Fill in");
+  await expect(page.getByLabel("Phone", { exact: true })).toHaveValue("13800138000");
+  await expect(page.getByLabel("Lost card", { exact: true })).toHaveValue("5803");
+  await clicks("Cancel");
 
   await page.goto(`http://${SERVER}/#/reports/bot?by=channel`);
   const row = page.getByRole("row", { name: "Report a lost card Website" });

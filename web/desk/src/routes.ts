@@ -35,6 +35,7 @@ const COMPUTING = [
   "POST /flows/try/speech",
   "POST /inbox/rule-trials",
   "POST /knowledge/documents",
+  "POST /orders/suggestions",
   "POST /quality/trials",
   "POST /reports/contacts",
   "POST /reports/run",

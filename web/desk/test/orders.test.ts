@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 
 import { bulkVerbs } from "../src/orders/bulk-rules";
 import { conversationFiles } from "../src/orders/conversation-files";
+import { botsOrder, missingIn, queryOf, withSuggestion } from "../src/orders/suggested";
 import { pageQuery, savedFilters, viewOf } from "../src/orders/view";
 import { type Call, urlOf } from "../src/routes";
 
@@ -71,4 +72,26 @@ test("an order takes each file of a conversation once, also from earlier pages, 
     { hash: "a", name: "a.png" },
     { hash: "b", name: "b.png" },
   ]);
+});
+
+test("a suggestion fills only what is empty", () => {
+  const draft = { type: "a", text: "Mine", fields: { plate: "B1", day: " " }, reporter: { phone: "110" } };
+  const suggested = { type: "b", fields: { plate: "B2", day: "2027-01-02" }, phone: "120", text: "x", from_bot: true };
+  const fields = { plate: "B1", day: "2027-01-02" };
+  expect(withSuggestion(draft, missingIn(draft, suggested))).toEqual({ ...draft, type: "b", fields });
+});
+
+test("nothing is asked about an empty text, and a long one keeps its beginning and its end", () => {
+  const source = { said: [" ", ""], isSpoken: false, collected: { account: "7" } };
+  expect(queryOf(source, "\n")).toBeUndefined();
+  const text = queryOf({ ...source, said: ["First", "好".repeat(3_000), "First"] }, "Last")?.text;
+  expect([text?.length, text?.slice(0, 6), text?.slice(-5)]).toEqual([2_000, "First\n", "\nLast"]);
+});
+
+test("the type that a flow names goes before that of the bot's task", async () => {
+  const [own, chosen] = ["loss", "fault"].map((type) => ({ type, fields: {}, from_bot: type === "loss" }));
+  const api = { call: (() => Promise.resolve({ types: [own], chosen, similar: [] })) as Call };
+  expect(await botsOrder(api, "fault", { bot_task: "Lost card" })).toBe(own);
+  expect(await botsOrder(api, "fault", { bot_task: "Lost card", order_type: "fault" })).toBe(chosen);
+  expect(await botsOrder(api, "fault", {})).toBeUndefined();
 });

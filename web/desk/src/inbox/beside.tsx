@@ -18,8 +18,10 @@ import { useForm } from "../form";
 import { Suggestions } from "../knowledge/suggest";
 import { useSetup } from "../orders/asking";
 import { conversationFiles } from "../orders/conversation-files";
-import { blank, NewOrder } from "../orders/form";
+import { blank, NewOrder, ON_THEIR_PAGE } from "../orders/form";
 import { Form, Wrong } from "../orders/parts";
+import { botsOrder, collectedOf, withSuggestion } from "../orders/suggested";
+import { OrderOffers } from "../orders/suggestions";
 import { useWords } from "../orders/words";
 import { Hint, Mark, Sheet } from "../parts";
 import { useRead } from "../read";
@@ -55,16 +57,21 @@ export function Beside({ detail, showsOrder, hide, quote, children }: Props) {
   const [identifies, setIdentifies] = useState(false);
   const learnt = Object.fromEntries(Object.entries(it.data).filter(([key, value]) => value && !OF_EVERY_FLOW.includes(key)));
   const theirs = messages.filter(({ by, text }) => by === "customer" && text);
+  const source = { said: [it.subject, ...theirs.map(({ text }) => text)].filter((text) => text !== ERASED), isSpoken: false, collected: collectedOf(learnt, it.data) };
 
-  function beginOrder() {
+  function beginOrder(offered?: Http.SuggestedOrder) {
     if (!setup?.may_open.length) return;
     showsOrder();
     if (order) return;
     const type = setup.may_open.find((id) => id === learnt["order_type"]);
-    conversationFiles(api, detail).then((files) => setOrder({
+    const begun = {
       ...blank(setup), ...(type ? { type } : {}), text: [it.subject, ...theirs.slice(-QUOTED).map(({ text }) => text)].filter(Boolean).join("\n"), fields: { account: customer?.account ?? "", ...learnt },
-      files, reporter: { name: who.name, phone: who.phone, email: who.email, customer: who.customer, conversation: it.number },
-    }), (error: unknown) => message.error(wrong(error)));
+      reporter: { name: who.name, phone: who.phone, email: who.email, customer: who.customer, conversation: it.number },
+    };
+    Promise.all([conversationFiles(api, detail), offered ?? botsOrder(api, begun.type, source.collected)]).then(
+      ([files, suggested]) => setOrder((now) => now ?? { ...(suggested ? withSuggestion(begun, suggested) : begun), files }),
+      (error: unknown) => message.error(wrong(error)),
+    );
   }
   function endOrder(number?: number) {
     setOrder(undefined);
@@ -74,7 +81,7 @@ export function Beside({ detail, showsOrder, hide, quote, children }: Props) {
     // The order stands without this word for colleagues, too.
     act(api.call, it.number, { verb: "whisper", text: t("orderOpened", { number }) }).catch(() => undefined);
   }
-  useKeys({ KeyO: beginOrder });
+  useKeys({ KeyO: () => beginOrder() });
   // An order that was begun before the customer was known gets them when they are.
   const { customer: linked, name, phone, email } = order?.reporter ?? {};
   const lacksReporter = order !== undefined && !(linked || name || phone || email);
@@ -91,7 +98,7 @@ export function Beside({ detail, showsOrder, hide, quote, children }: Props) {
   return (
     <>
       <Button className="inbox-who" onClick={hide}>← {t("inboxConversation")}</Button>
-      {order && setup && <Sheet title={t("orderNew")}><NewOrder setup={setup} order={order} change={setOrder} close={endOrder} /></Sheet>}
+      {order && setup && <Sheet title={t("orderNew")}><NewOrder key={it.number} setup={setup} order={order} change={setOrder} source={source} close={endOrder} /></Sheet>}
       {children}
       <Sheet
         title={titles.customer(it)} data-testid="customer"
@@ -102,7 +109,10 @@ export function Beside({ detail, showsOrder, hide, quote, children }: Props) {
         <HandOver data={it.data} />
         <dl className="desk-facts">{facts.map(([label, value], place) => value && <div key={place} style={{ display: "contents" }}><dt>{label}</dt><dd>{value}</dd></div>)}</dl>
         {customer?.note && <p className="note-of">{customer.note}</p>}
-        {!order && Boolean(setup?.may_open.length) && <p><Button onClick={beginOrder}>{t("orderNewKeys")}</Button></p>}
+        {!order && Boolean(setup?.may_open.length) && <p><Button onClick={() => beginOrder()}>{t("orderNewKeys")}</Button></p>}
+        {!order && setup && setup.may_open.length > 0 && (
+          <OrderOffers key={it.number} setup={setup} source={source} reporter={{ customer: who.customer ?? null, phone: it.unconfirmed?.includes("phone") ? null : (who.phone ?? null) }} others={ON_THEIR_PAGE} begin={beginOrder} />
+        )}
       </Sheet>
       {hasKnowledge && !it.merged_into && <Sheet title={t("knowledge")}><Suggestions question={(!it.first_answered && it.question) || (theirs.at(-1)?.text ?? it.subject)} onSend={(text, article) => (hide(), quote(text, article))} /></Sheet>}
       <Sheet><History of={{ conversation: String(it.number) }} /></Sheet>

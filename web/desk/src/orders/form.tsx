@@ -8,6 +8,8 @@ import { useNames } from "../names";
 import { newId } from "../plain-http";
 import { useWrite } from "../write";
 import { Attach, Form, Wrong } from "./parts";
+import type { Source } from "./suggested";
+import { FormSuggestions, type Others } from "./suggestions";
 import { useWords } from "./words";
 
 interface Props {
@@ -85,7 +87,9 @@ export function OrderFields({ types, order, change }: Props) {
 /** Its reference makes a second try the same order. */
 export const blank = (setup: Http.OrderSetup): Http.NewOrder => ({ type: setup.may_open[0] ?? "", text: "", reference: newId() });
 
-export function NewOrder({ setup, order, change, close }: Omit<Props, "types"> & { setup: Http.OrderSetup; close: (opened?: number) => void }) {
+export const ON_THEIR_PAGE: Others = { show: (number) => (location.hash = linkTo.order(number)) };
+
+export function NewOrder({ setup, order, change, close, source, others = ON_THEIR_PAGE }: Omit<Props, "types"> & { setup: Http.OrderSetup; close: (opened?: number) => void; source?: Source | undefined; others?: Others }) {
   const { t } = useWords();
   const { message } = App.useApp();
   const { isBusy, error, run } = useWrite({ isInline: true });
@@ -99,18 +103,21 @@ export function NewOrder({ setup, order, change, close }: Omit<Props, "types"> &
     close(number);
   });
   return (
-    <Form send={send}>
-      <OrderFields types={types} order={order} change={change} />
-      <Attach
-        files={files.filter(({ hash }) => !Object.values(order.fields ?? {}).includes(hash))} add={(file) => change({ ...order, files: [...files, file] })}
-        remove={(gone) => change({ ...order, files: files.filter(({ hash }) => hash !== gone) })}
-      />
-      <label className="order-field">{t("orderAtOnce")}<Input.TextArea rows={1} value={order.answer ?? ""} onChange={(event) => change({ ...order, answer: event.target.value })} /></label>
-      <Wrong error={error} />
-      <div className="row order-send">
-        <Button type="primary" htmlType="submit" loading={isBusy} title="Ctrl+Enter">{t("orderOpen")}</Button>
-        <Button onClick={() => close()}>{t("cancel")}</Button>
-      </div>
-    </Form>
+    <>
+      <Form send={send}>
+        <OrderFields types={types} order={order} change={change} />
+        <Attach
+          files={files.filter(({ hash }) => !Object.values(order.fields ?? {}).includes(hash))} add={(file) => change({ ...order, files: [...files, file] })}
+          remove={(gone) => change({ ...order, files: files.filter(({ hash }) => hash !== gone) })}
+        />
+        <label className="order-field">{t("orderAtOnce")}<Input.TextArea rows={1} value={order.answer ?? ""} onChange={(event) => change({ ...order, answer: event.target.value })} /></label>
+        <Wrong error={error} />
+        <div className="row order-send">
+          <Button type="primary" htmlType="submit" loading={isBusy} title="Ctrl+Enter">{t("orderOpen")}</Button>
+          <Button onClick={() => close()}>{t("cancel")}</Button>
+        </div>
+      </Form>
+      <FormSuggestions setup={setup} order={order} source={source} others={others} change={change} />
+    </>
   );
 }

@@ -15,12 +15,15 @@ import { useForm } from "../form";
 import { useNames } from "../names";
 import { Sheet } from "../parts";
 import { useRead } from "../read";
+import { useCallWords } from "../transcripts/api";
 import { appended, confirmedSummary } from "../transcripts/confirmed";
 import { OF_SPEECH, utterancesOf } from "../transcripts/dialogue";
 import { useSetup } from "./asking";
+import { CallOffers } from "./call-offers";
 import { blank, NewOrder } from "./form";
 import { Order } from "./order";
 import { Lines } from "./parts";
+import { botsOrder, collectedOf, withSuggestion } from "./suggested";
 import { useWords } from "./words";
 
 /** Variables of every flow that say what the order says elsewhere. */
@@ -34,7 +37,7 @@ function ownerOf(call: Call): string {
 
 /** `written`: the call whose notes are on the screen, which is still the last one while `call` rings. */
 export default function OrdersOfCall({ call, written, known }: { call: Call | undefined; written: Call | undefined; known: KnownCaller | undefined }) {
-  const { notes } = useDesk();
+  const { api, notes } = useDesk();
   const { t } = useWords();
   const name = useNames();
   const setup = useSetup();
@@ -61,11 +64,13 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
     if (summary && key && order) setDrafts({ ...drafts, [key]: { ...order, text: appended(order.text, summary.text) } });
   }));
 
-  function begin() {
+  const learnt = Object.fromEntries(Object.entries(call?.variables ?? {}).filter(([key, value]) => value && !KNOWN.test(key) && !OF_SPEECH.includes(key)));
+  const source = { said: useCallWords(setup?.may_open.length ? call : undefined).said, isSpoken: true, collected: collectedOf(learnt, call?.variables ?? {}) };
+
+  async function begin(offered?: Http.SuggestedOrder) {
     if (!call || !setup?.may_open.length) return;
     choose(ownerOf(call));
     if (drafts[ownerOf(call)]) return;
-    const learnt = Object.fromEntries(Object.entries(call.variables ?? {}).filter(([key, value]) => value && !KNOWN.test(key) && !OF_SPEECH.includes(key)));
     const said = utterancesOf(call.variables).join(" / ");
     const context = { [t("number")]: call.called, ...(call.queue ? { [t("queue")]: call.queueName ?? name("queue", call.queue) } : {}), ...(said ? { [t("transcriptDialogue")]: said } : {}), ...learnt };
     const type = setup.may_open.find((id) => id === learnt["order_type"]);
@@ -73,9 +78,13 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
       ...blank(setup), ...(type ? { type } : {}), text: notes.about(call).text, fields: { account: known?.customer?.account ?? "", ...learnt },
       reporter: { name: known?.customer?.name ?? who?.name ?? null, phone, customer: known?.customer?.id ?? null, call: call.id, context },
     };
-    setDrafts({ ...drafts, [ownerOf(call)]: order });
+    const hasBot = Boolean(source.collected["bot_task"]);
+    const suggested = offered ?? (hasBot ? await botsOrder(api, order.type, source.collected) : undefined);
+    const text = appended(suggested?.text ?? (hasBot ? utterancesOf(call.variables).join("\n") : ""), order.text);
+    const begun = { ...(suggested ? withSuggestion(order, suggested) : order), ...(hasBot ? { text } : {}) };
+    setDrafts((now) => ({ [ownerOf(call)]: begun, ...now }));
   }
-  useShortcuts({ KeyO: begin });
+  useShortcuts({ KeyO: () => void begin() });
   // The shortcut on another page leads to #/desk/order.
   const isAsked = usePathParts()[0] === "order" && setup !== undefined;
   useEffect(() => void (isAsked && (begin(), location.replace("#/desk"))), [isAsked]);
@@ -84,18 +93,20 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
   // All that the caller still waits for, and the latest of the others.
   const orders = (theirs.answer?.items ?? []).filter((order, place) => place < 2 || !order.answered || !order.closed);
   const mayBegin = call && (!draft || owner !== ownerOf(call)) && setup.may_open.length > 0;
+  const similar = { show: setShown, listed: orders.map(({ number }) => number) };
   return (
     <>
       <div className="stack" data-testid="orders">
         {draft && (
           <Sheet title={t("orderDraftFor", { who: nameOf(draft) })}>
-            <NewOrder key={owner} setup={setup} order={draft} change={setDraft} close={() => (setDraft(undefined), theirs.again())} />
+            <NewOrder key={owner} setup={setup} order={draft} change={setDraft} source={call && owner === ownerOf(call) ? source : undefined} others={similar} close={() => (setDraft(undefined), theirs.again())} />
           </Sheet>
         )}
         {(mayBegin || orders.length > 0 || others.length > 0) && (
-          <Sheet title={t("orders")} extra={mayBegin && <Button onClick={begin}>{t("orderNewKeys")}</Button>}>
+          <Sheet title={t("orders")} extra={mayBegin && <Button onClick={() => begin()}>{t("orderNewKeys")}</Button>}>
             <Lines orders={orders} show={setShown} shown={shown} more={({ answer }) => answer && <p className="order-said">{answer}</p>} />
             <DraftList drafts={others.map(([key, order]) => ({ key, title: t("orderDraftFor", { who: nameOf(order) }), open: () => choose(key) }))} />
+            {mayBegin && !drafts[ownerOf(call)] && <CallOffers key={call.id} call={call.id} setup={setup} source={source} reporter={{ customer: known?.customer?.id ?? null }} others={similar} begin={begin} />}
           </Sheet>
         )}
       </div>

@@ -1,4 +1,6 @@
-// Articles for what the customer has said lately. They are found as the bot finds them, so they are public ones.
+// Articles for what the customer has said lately, or the agent has typed. They are found as the bot finds them, so they are public.
+
+import "./transcripts.css";
 
 import { Button } from "antd";
 import { type ReactNode, useEffect, useRef, useState } from "react";
@@ -15,7 +17,7 @@ const UTTERANCES_MAX = 8;
 const ARTICLES_MAX = 4;
 const QUESTION_CHARACTERS_MAX = 300;
 
-export function SuggestedArticles({ call, said }: { call: Call; said: string[] }): ReactNode {
+export function SuggestedArticles({ call, said }: { call?: Call; said: string[] }): ReactNode {
   const { api } = useDesk();
   const { t } = useText();
   const [opened, open] = useState<number>();

@@ -7,20 +7,17 @@ import { useModule } from "../branding";
 import { useFloor, useText } from "../context";
 import type { Call } from "../floor";
 import { Hint, Mark, Sheet } from "../parts";
-import { useTranscript } from "./api";
+import { useCallWords, useTranscript } from "./api";
 import { SuggestedArticles } from "./articles";
-import { Dialogue, utterancesOf } from "./dialogue";
+import { Dialogue } from "./dialogue";
 import { Lines, Status } from "./lines";
 
-/** It takes no room unless the call is being transcribed. A colleague who is only consulted may not read it. */
+/** It takes no room unless the call is being transcribed. */
 export default function CallTranscript({ call }: { call: Call }): ReactNode {
   const hasKnowledge = useModule("knowledge");
   const { t } = useText();
-  const { me, last } = useFloor();
-  const mayRead = call.recording !== "off" && (call.agent === me || call.own?.part === "supervisor");
-  const { answer, error } = useTranscript(mayRead ? call.id : undefined);
-  const lines = answer?.lines.filter(({ speaker, text }) => speaker === "customer" && text) ?? [];
-  const said = [...utterancesOf(call.variables), ...lines.map(({ text }) => text)];
+  const { last } = useFloor();
+  const { answer, error, mayRead, said } = useCallWords(call);
   if (answer?.state !== "live" && !answer?.lines.length && said.length === 0) return null;
   const isLive = last?.call.id !== call.id;
   return (
