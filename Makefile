@@ -63,7 +63,7 @@ help:
 	@echo "make pipecat  install Pipecat, and test it as an external voice bot"
 	@echo "make bench  every benchmark of speed on one build; the output of each is kept in target/bench"
 	@echo "make bench-build  measure how long building and testing take"
-	@echo "make bench-dialogues  how many tasks the bot completes with simulated customers; OPTIONS=--help says more"
+	@echo "make bench-dialogues  how well the bot understands, on public sets and with simulated customers; OPTIONS=--help says more"
 	@echo "make drill  kill, freeze and cut off nodes of a real cluster, ten rounds of each kind; the"
 	@echo "            table and the report are in target/drills"
 	@echo "make drill-day  two hours of all kinds of work at once, with faults, a backup and an upgrade"
@@ -214,10 +214,23 @@ bench:
 bench-build:
 	benches/build
 
-# PROGRAM=PATH measures that program instead of a new release build.
-bench-dialogues: $(if $(PROGRAM),,release)
-	$(call install,$(RUN_PACKAGES) python3 iproute2 uidmap)
-	tests/isolate python3 -B benches/dialogues/run.py $(or $(PROGRAM),$(TARGET)/release/tandem) $(OPTIONS)
+$(TARGET)/baseline/installed: benches/dialogues/requirements.txt
+	$(call install,python3-venv)
+	python3 -m venv --clear $(@D)
+	$(@D)/bin/pip install --quiet --disable-pip-version-check --requirement $<
+	touch $@
+
+# PROGRAM=PATH measures that program instead of a new release build. SETS=FOLDER has the public sets that
+# benches/dialogues/sets.py names, and RECORDINGS=FOLDER the recordings that crates/speech/benches/speech.rs describes.
+bench-dialogues: $(if $(PROGRAM),,release) $(TARGET)/baseline/installed
+	$(call install,$(RUN_PACKAGES) iproute2 uidmap)
+	tests/isolate $(TARGET)/baseline/bin/python -B benches/dialogues/run.py $(or $(PROGRAM),$(TARGET)/release/tandem) \
+	  --half held-out $(if $(SETS),--sets $(SETS)) $(OPTIONS)
+ifdef RECORDINGS
+	cargo bench --locked -p tandem-speech --bench speech -- $(abspath $(RECORDINGS)) live
+else
+	@echo "| characters lost in live Chinese | skipped without RECORDINGS |"
+endif
 
 # 100 calls over all phases. Ten rounds of `commands` are 1,000,000 acknowledged commands.
 # A round needs about one core. With more rounds than cores, the simulated phones stall, and report that as lost audio.

@@ -88,6 +88,13 @@ def read_goal(task: str, parts: list[str]) -> Goal:
     return goal
 
 
+def sentences(file: str) -> list[tuple[str, str, str]]:
+    """The rows of a table of first sentences: the solution, the label and the sentence."""
+    lines = Path(__file__).with_name(file).read_text().splitlines()
+    rows = (line.split("\t") for line in lines if not line.startswith("#"))
+    return [(solution, label, text) for solution, label, text in rows]
+
+
 def read(half: str) -> list[Case]:
     cases: list[Case] = []
     for number, line in enumerate(Path(__file__).with_name(f"{half}.txt").read_text().splitlines(), 1):

@@ -2,6 +2,7 @@
 
 import re
 from collections import Counter
+from collections.abc import Iterator
 from typing import Protocol
 
 from cases import COMMON, NUMBERS, TASKS, Case, Goal, day
@@ -101,9 +102,18 @@ class Customer:
         names = {"date": "day", "address": "place", "details": "text", "problem": "text"}
         return all(goal.accepts(slot, str(stored.get(names.get(slot, slot), ""))) for slot in goal.values)
 
-    def question(self) -> tuple[str, str]:
+    def unknown_questions(self, goal: Goal) -> Iterator[tuple[str, re.Match[str]]]:
+        """Where the bot asks for an optional slot that this customer has no value for."""
+        for slot in self.node.tasks[goal.task].get("slots", []):
+            if slot.get("optional") and slot["name"] not in goal.values:
+                for text in slot.get("ask", {}).values():
+                    first_sentence = re.split("(?<=[.?。？])", text)[0]
+                    yield from ((slot["name"], at) for at in re.finditer(re.escape(first_sentence), self.answer))
+
+    def question(self, goal: Goal) -> tuple[str, str]:
         """The bot's last question, and the text after it."""
         found = [(at.end(), name) for name, pattern in QUESTIONS.items() for at in re.finditer(pattern, self.answer)]
+        found += [(at.end(), f"skip {slot}") for slot, at in self.unknown_questions(goal)]
         end, name = max(found, default=(0, ""))
         return name, self.answer[end:]
 
@@ -119,7 +129,7 @@ class Customer:
                 return None
             if self.line.is_handed_over:
                 raise Failure("handed over")
-            previous, asked = asked, self.question()[0]
+            previous, asked = asked, self.question(goal)[0]
             if not asked and re.search("Take your time|不着急", self.answer):
                 asked = previous
         raise Failure("too many turns")
@@ -134,7 +144,7 @@ class Customer:
         if self.used[name] > ANSWERS_MAX:
             raise Failure(f"gave up on repeating '{name}'")
         self.counts["detours"] += self.used[name] > 1
-        return goal.sentences.get(name) or COMMON[name][self.case.is_chinese]
+        return goal.sentences.get(name) or COMMON["skip" if name.startswith("skip ") else name][self.case.is_chinese]
 
     def react(self, goal: Goal, asked: str) -> tuple[str, str]:
         if asked == "start":
@@ -143,8 +153,8 @@ class Customer:
             return self.sentence(goal, f"before {asked}"), ""
         if asked in goal.values:
             return self.sentence(goal, asked), self.keys(goal, asked)
-        if (asked, goal.task) in (("keyword", "news"), ("phone", "complaint"), ("phone", "repair")):
-            return self.sentence(goal, "skip"), ""
+        if asked.startswith("skip "):
+            return self.sentence(goal, asked), ""
         if asked == "confirm":
             name = self.check_read_back(goal)
             self.has_agreed = name == "yes"
@@ -187,7 +197,7 @@ class Customer:
 
     def choose(self, goal: Goal) -> str:
         others = r"^\* (A person|转人工|Yes|No|是的|不是)$|Or this:|还是：|^Please say|^Say the|请说|press|请按|^Shall I|^需要吗"
-        titles = [line for line in self.question()[1].splitlines() if line and not re.search(others, line)]
+        titles = [line for line in self.question(goal)[1].splitlines() if line and not re.search(others, line)]
         for name, title in zip(("first", "second"), titles):
             is_article = re.search(r"(?<!Shall I)(?<!需要吗)[?？]$", title)
             if not is_article and re.search(TASKS[goal.task][1], title, re.IGNORECASE):

@@ -1,14 +1,14 @@
-"""A fresh node with one solution, and a customer who writes to it."""
+"""A fresh node with one solution."""
 
 import json
 import os
 import re
 import subprocess
 import time
+import tomllib
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from http.client import HTTPConnection
-from itertools import count
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, TypeVar
@@ -18,12 +18,12 @@ from cases import Case
 T = TypeVar("T")
 
 
-def wait(what: str, find: Callable[[], T | None], seconds: float = 30) -> T:
+def wait(what: str, find: Callable[[], T | None], seconds: float = 30, pause: float = 0.03) -> T:
     deadline = time.monotonic() + seconds
     while not (found := find()):
         if time.monotonic() > deadline:
             raise TimeoutError(f"waited {seconds} s for {what}")
-        time.sleep(0.1)
+        time.sleep(pause)
     return found
 
 
@@ -41,13 +41,37 @@ def request(method: str, path: str, authorization: str = "", body: object = None
     return json.loads(text or "null")
 
 
+def log_in() -> str:
+    try:
+        return str(request("POST", "login", body={"user": "admin", "password": "admin"})["token"])
+    except ConnectionRefusedError:
+        return ""
+
+
 class Node:
     def __init__(self, log: Path) -> None:
         self.log = log
-        self.token = request("POST", "login", body={"user": "admin", "password": "admin"})["token"]
+        self.token = log_in()
+        self.flow: str = wait("the flow", lambda: self.ask("configuration")["flows"].get("main"))
+        self.tasks: dict[str, Any] = tomllib.loads(self.flow)["tasks"]
 
     def ask(self, path: str, method: str = "GET", body: object = None) -> Any:
         return request(method, path, f"Bearer {self.token}", body)
+
+    def tries(self, *lines: str, flow: str = "") -> Any:
+        """The last turn of a test chat with the solution's flow, or with a draft."""
+        return self.ask("flows/try/chat", "POST", {"text": flow or self.flow, "lines": lines})["turns"][-1]
+
+    def warm_up(self, sentence: str, by_embedding: bool, flow: str = "") -> None:
+        """A bot is trained at its first turn, and learns its embeddings in the background after that."""
+
+        def is_ready() -> bool:
+            why = self.tries(sentence, flow=flow)["why"]
+            if by_embedding and "by_embedding" not in why:
+                raise RuntimeError("this program uses no embedding: add --no-embedding")
+            return not by_embedding or bool(why["by_embedding"])
+
+        wait("the bot's embeddings", is_ready, 300, pause=0.5)
 
     def orders(self) -> set[int]:
         return {order["number"] for order in self.ask("orders?limit=100")["items"]}
@@ -57,7 +81,7 @@ class Node:
 
     def prepare(self, solution: str, cases: list[Case]) -> None:
         if solution in ("etc", "hotline"):
-            wait("the articles", lambda: self.ask("articles")["items"])
+            wait("the course, which follows the last article", lambda: self.ask("learning")["courses"], 120)
         if solution == "hotline":
             for _ in range(3):
                 self.ask("orders", "POST", {"type": "complaint", "text": "An earlier complaint"})
@@ -76,7 +100,7 @@ def started(program: Path, solution: str, folder: Path, ready: str) -> Iterator[
     command = [str(program), "run", "--solution", solution]
     with log.open("w") as out, subprocess.Popen(command, cwd=folder, env=environment, stdout=out, stderr=out) as process:
         try:
-            wait("the node", lambda: ready in log.read_text() or process.poll() is not None, 120)
+            wait("the node", lambda: process.poll() is not None or (ready in log.read_text() and log_in()), 120)
             if process.poll() is not None:
                 raise RuntimeError(log.read_text())
             yield Node(log)
@@ -85,7 +109,7 @@ def started(program: Path, solution: str, folder: Path, ready: str) -> Iterator[
 
 
 @contextmanager
-def running(program: Path, solution: str, cases: list[Case], models: Path | None) -> Iterator[Node]:
+def running(program: Path, solution: str, cases: list[Case], models: Path | None, is_voice: bool) -> Iterator[Node]:
     with TemporaryDirectory() as name:
         folder = Path(name)
         with started(program, solution, folder, "has agreed on a version") as node:
@@ -96,49 +120,5 @@ def running(program: Path, solution: str, cases: list[Case], models: Path | None
         # The first start has written the configuration.
         config = folder / f"tandem-{solution}/node.toml"
         config.write_text(f"{config.read_text()}\n[speech]\nmodels = '{models}'\n")
-        with started(program, solution, folder, "the speech process is ready") as node:
+        with started(program, solution, folder, "the speech process is ready" if is_voice else "") as node:
             yield node
-
-
-class Chat:
-    """Web chat, or SMS for `car`, which has no chat."""
-
-    def __init__(self, node: Node, case: Case) -> None:
-        self.node, self.case = node, case
-        self.number = self.seen = 0
-        self.is_handed_over = False
-
-    def say(self, text: str, keys: str = "") -> str:
-        message = {"id": f"{self.case.line}-{self.seen}", "text": text}
-        if self.case.solution == "car":
-            request("POST", "channels/sms/hook?token=sample-token-0123456789", body=message | {"from": self.case.phone})
-            self.number = self.number or self.find()
-        else:
-            self.number = request("POST", "channels/chat/chat", f"Visitor {self.case.line:032x}", message)["number"]
-        lines = wait("an answer", self.answer)
-        # One turn can be several messages.
-        while True:
-            time.sleep(0.5)
-            if not (more := self.answer()):
-                return "\n".join(lines)
-            lines += more
-
-    def find(self) -> int:
-        """No list has the conversations that are with the bot, but they are numbered from 1."""
-        views = (self.node.ask(f"conversations/{number}")["conversation"] for number in count(1))
-        return next(int(of["number"]) for of in views if of["address"] == self.case.phone)
-
-    def answer(self) -> list[str]:
-        view = self.node.ask(f"conversations/{self.number}")
-        lines = []
-        for message in view["messages"]:
-            if message["number"] > self.seen and message["by"] != "customer":
-                self.seen = message["number"]
-                lines += [message["text"], *(f"* {choice['label']}" for choice in message["choices"])]
-        if view["conversation"]["queue"] and not self.is_handed_over:
-            self.is_handed_over = True
-            lines.append("(in the queue)")
-        return lines
-
-    def close(self) -> None:
-        """The customer just stops writing."""
