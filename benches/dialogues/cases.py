@@ -119,6 +119,7 @@ def read(half: str) -> list[Case]:
 COMMON = {
     "yes": ("Yes, please.", "是的"),
     "no": ("No, that's wrong.", "不对"),
+    "no danger": ("No", "没有"),
     "first": ("The first one", "第一个"),
     "second": ("The second one", "第二个"),
     "neither": ("Neither", "都不是"),

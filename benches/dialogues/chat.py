@@ -27,7 +27,7 @@ class Chat:
             self.number = self.number or self.find()
         else:
             self.number = request("POST", "channels/chat/chat", f"Visitor {self.case.line:032x}", message)["number"]
-        lines = wait("an answer", self.answer)
+        lines = wait("an answer", self.answer, pause_max=0.5)
 
         def has_ended() -> bool:
             if not (self.is_handed_over or re.search(WAITS, lines[-1])):
@@ -37,7 +37,7 @@ class Chat:
 
         # One turn can be several messages. If the last asks nothing, only a silence shows that it was the last.
         with suppress(TimeoutError):
-            wait("the end of the turn", has_ended, SILENCE_SECONDS)
+            wait("the end of the turn", has_ended, SILENCE_SECONDS, pause_max=0.5)
         return "\n".join(lines)
 
     def find(self) -> int:

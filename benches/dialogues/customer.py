@@ -27,6 +27,7 @@ SLOTS = {
 }
 QUESTIONS = {slot: question for slot, (question, _) in SLOTS.items()} | {
     "confirm": "shall I go ahead|确认办理吗",
+    "danger": "Is anybody in danger|是否有人处于危险",
     "change": "Which detail should|哪一项需要修改",
     "suggestion": "Do you mean[^:?]*[:?]|是不是：|I can do this for you now:|现在就可以为您办理：",
 }
@@ -161,6 +162,8 @@ class Customer:
             self.counts["detours"] += name not in goal.sentences
             return self.sentence(goal, name), ""
         self.counts["detours"] += 1
+        if asked == "danger":
+            return self.sentence(goal, "yes" if goal.task == "gas_leak" else "no danger"), ""
         if asked == "suggestion":
             return COMMON[self.choose(goal)][self.case.is_chinese], ""
         if asked == "change" and self.used["yes"]:

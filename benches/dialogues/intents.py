@@ -2,6 +2,7 @@
 
 import json
 from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
 from itertools import groupby
 from statistics import mean
 
@@ -65,8 +66,9 @@ def measure(node: Node, draw: Draw, by_embedding: bool) -> dict[str, float]:
     flow = flow_of(draw)
     node.warm_up(draw.tests[0][1], by_embedding, flow)
     guesses, started = [], []
-    for label, text in draw.tests:
-        why = node.tries(text, flow=flow)["why"]
+    with ThreadPoolExecutor(2) as pool:
+        explanations = list(pool.map(lambda test: node.tries(test[1], flow=flow)["why"], draw.tests))
+    for (label, _), why in zip(draw.tests, explanations, strict=True):
         guesses.append(next(((int(of["task"][1:]), of["score"]) for of in why["tasks"]), (-1, 0.0)))
         started.append((label, int(why["task"][1:]) if "start" in why["commands"] else None))
     own = [(label, task) for label, task in started if label is not None]

@@ -18,12 +18,14 @@ from cases import Case
 T = TypeVar("T")
 
 
-def wait(what: str, find: Callable[[], T | None], seconds: float = 30, pause: float = 0.03) -> T:
-    deadline = time.monotonic() + seconds
+def wait(what: str, find: Callable[[], T | None], seconds: float = 30, pause_max: float = 0.1) -> T:
+    """The pause doubles up to its maximum, because asking costs the node time."""
+    deadline, pause = time.monotonic() + seconds, 0.05
     while not (found := find()):
         if time.monotonic() > deadline:
             raise TimeoutError(f"waited {seconds} s for {what}")
         time.sleep(pause)
+        pause = min(2 * pause, pause_max)
     return found
 
 
@@ -71,7 +73,7 @@ class Node:
                 raise RuntimeError("this program uses no embedding: add --no-embedding")
             return not by_embedding or bool(why["by_embedding"])
 
-        wait("the bot's embeddings", is_ready, 300, pause=0.5)
+        wait("the bot's embeddings", is_ready, 300, pause_max=0.5)
 
     def orders(self) -> set[int]:
         return {order["number"] for order in self.ask("orders?limit=100")["items"]}

@@ -4,7 +4,7 @@ import json
 from dataclasses import dataclass
 from pathlib import Path
 
-from cases import sentences
+from cases import COMMON, sentences
 from node import Node
 from table import Row, percent
 
@@ -41,7 +41,7 @@ def labels_by_title(node: Node, solution: str) -> dict[str, str]:
 def react(node: Node, labels: dict[str, str], right: set[str], sentence: str) -> Reaction:
     turn = node.tries(sentence)
     if "danger" in turn["why"]["commands"]:
-        turn = node.tries(sentence, "No" if sentence.isascii() else "没有")
+        turn = node.tries(sentence, COMMON["no danger"][not sentence.isascii()])
     commands, replies = set(turn["why"]["commands"]), turn["replies"]
     direct, offered = set(), set()
     if "start" in commands:
