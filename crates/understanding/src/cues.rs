@@ -5,19 +5,25 @@
 //!
 //! The first 2,000 characters are read, in linear time.
 
+mod described;
 mod loose_request;
+mod parts;
 mod person;
 mod phrases;
+mod progress;
 #[cfg(test)]
 mod tests;
 
 use std::ops::Range;
 
+pub use self::parts::{Part, parts};
 use self::phrases::{
     CANCEL, CORRECTION, CORRECTS, DECLINES, FORGOT, FURTHER, GOODBYE, GREETING, HEDGES, HOMOPHONES,
-    HOW_TO, LEADS, MISTYPED, MORE, Meaning, NO, NO_PERSON, NOD, NOT, OPENERS, PADDING, PERSON,
-    PHRASES, PUZZLED, REPEAT, RESERVATIONS, RESTART, THANKS, TRAILS, UNKNOWN, WAIT, YES,
+    HOW_TO, LEADS, MISTYPED, MORE, Meaning, NO, NO_PERSON, NOD, NOT, OATH, OPENERS, PADDING,
+    PERSON, PHRASES, PRAISE, PUZZLED, REPEAT, RESERVATIONS, RESTART, THANKS, TRAILS, UNKNOWN, WAIT,
+    YES,
 };
+pub use self::progress::{AskingAfter, asks_after, names_progress};
 use crate::numerals;
 use crate::sentence::Sentence;
 
@@ -86,7 +92,10 @@ impl Cues {
         said.respell(if is_spoken { HOMOPHONES } else { MISTYPED });
         let requests = person::requests(&said);
         let pieces = pieces(&said, &requests);
+        let only_swears = pieces.iter().any(|of| of.is(OATH))
+            && !pieces.iter().any(|of| of.is(!(OATH | PADDING | LEADS | TRAILS)));
         let kept = request_in(&said, &pieces);
+        let kept = if only_swears && kept.is_empty() { 0..pieces.len() } else { kept };
         let cues = pieces[..kept.start].iter().chain(&pieces[kept.end..]);
         let meaning = cues.fold(0, |all, piece| all | piece.meaning);
         let has = |wanted: Meaning| meaning & wanted != 0;
@@ -102,18 +111,12 @@ impl Cues {
         let hesitates = person
             || !is_alone && said.is(words.start, RESERVATIONS)
             || has(NO | CANCEL | WAIT | REPEAT | RESTART | UNKNOWN | CORRECTION | NO_PERSON);
-        let is_how_to = |at| {
-            said.is(at, HOW_TO)
-                && !said.is(at, "怎么样|咋样|怎么回事")
-                && !asks_for_state(&said, at)
-        };
-        let how_to = words.clone().any(is_how_to);
         Self {
             person,
             hints_at_person: requests.is_empty() && person::is_hinted_at(&said),
             names_staff: requests.is_empty() && person::names_staff(&said),
             yes: (has(YES) || nods) && !hesitates,
-            hedges: said.has(0..said.len(), HEDGES),
+            hedges: said.has(0..said.len(), HEDGES) || is_sarcastic(&said, has(OATH)),
             no: has(NO) && !stays,
             repeat: has(REPEAT),
             cancel: has(CANCEL),
@@ -127,7 +130,7 @@ impl Cues {
                 || !question && words.len() <= 10 && said.has(words.clone(), FORGOT),
             correction: has(CORRECTION) || corrects(&said, words.clone()),
             question,
-            how_to,
+            how_to: is_how_to(&said, words.clone()),
             declines: declines(&said, words),
             rest,
         }
@@ -146,6 +149,10 @@ fn pieces(said: &Sentence<'_>, requests: &[person::Request]) -> Vec<Piece> {
         let known =
             PHRASES.iter().filter_map(|(meaning, list)| Some((*meaning, said.phrase(at, list)?)));
         let (mut meaning, mut end) = known.max_by_key(|of| of.1).unwrap_or((0, at + 1));
+        // 唔 hesitates, but the Cantonese 唔得 refuses.
+        if said.word(at) == "唔" && !said.is_break(at + 1) && !said.is(at + 1, "该|唔") {
+            meaning = NO | NOT;
+        }
         while let Some(request) = requests.next_if(|of| of.words.start <= at) {
             meaning = LEADS | TRAILS | if request.is_wanted { PERSON } else { NO_PERSON };
             end = end.max(
@@ -208,7 +215,8 @@ fn leading_cues(said: &Sentence<'_>, clause: &[Piece]) -> usize {
     let mut count = 0;
     for (n, piece) in clause.iter().enumerate().take_while(|of| of.1.meaning != 0) {
         let Range { start, end } = piece.words;
-        if piece.is(PADDING) && !said.is(start, "那|还是|我|吧|了|呀|啦") || said.is(end, "吗|么")
+        if piece.meaning & (PADDING | OATH) == PADDING && !said.is(start, "那|还是|我|吧|了|呀|啦")
+            || said.is(end, "吗|么")
         {
             break;
         }
@@ -251,6 +259,12 @@ fn rest_of(text: &str, said: &Sentence<'_>, words: Range<usize>) -> String {
     text[start..if is_open { text.len() } else { bytes.end }].trim().to_owned()
 }
 
+/// "Yeah right", "fucking great".
+fn is_sarcastic(said: &Sentence<'_>, swears: bool) -> bool {
+    swears && said.has(0..said.len(), PRAISE)
+        || said.phrase(0, "yes right") == Some(said.len()) && said.original(0..1).len() > 3
+}
+
 /// 嗯嗯 agrees. 嗯…… and 嗯那个 hesitate.
 fn is_nod(said: &Sentence<'_>) -> bool {
     let end = said.skip(
@@ -272,12 +286,18 @@ fn is_question(said: &Sentence<'_>, mut words: Range<usize>) -> bool {
             || said.is(at, "do i|do you|do we|do they|have i|have you");
         let is_either_or = said.word(at + 1) == "不" && said.word(at) == said.word(at + 2) && !said.is_break(at + 1)
             && said.word(at) != "不" && !said.follows(at, "不");
-        let has_particle = said.is_break(at + 1) && said.is(at, "呢|么") && !said.follows(at, "好的|是的|对的|没有|那|什");
+        let has_particle = said.is_break(at + 1) && said.is(at, "呢|么") && !said.follows(at, "好的|是的|对的|没有|那|什|嗯");
         said.gap(at + 1).contains('?')
             || said.is(at, ANYWHERE) && !said.follows(at, "没|没有")
             || asks && said.is_break(said.skip_back(at, &["and|but|so|ok|yes|no|hi|hello|well|um|uh|oh|wait|sorry|thanks|please|by the way|actually"]))
             || is_either_or
             || has_particle
+    })
+}
+
+fn is_how_to(said: &Sentence<'_>, mut words: Range<usize>) -> bool {
+    words.any(|at| {
+        said.is(at, HOW_TO) && !said.is(at, "怎么样|咋样|怎么回事") && !asks_for_state(said, at)
     })
 }
 

@@ -15,7 +15,7 @@ const SYMBOLS: &str = "👍👌🙏👎👋¥$€£%";
 const ABBREVIATIONS: &str = "jan|feb|mar|apr|aug|sep|sept|oct|nov|dec|apt|bldg|st|mr|mrs|tel";
 /// Words, each followed by its common misspellings and short forms.
 const SPELLINGS: &str = "you u|your ur|please pls plz plez pleas plase|thanks thx thnx thks thanx tks thnaks thansk tnx|\
-    yes yse yess yesss yas yea yeh yah ya yup yep yeah|ok okay okey oki okk kk|no noo nooo nope nah|hello helo hallo hullo|\
+    yes yse yess yesss yas yea yeh yah ya yup yep yeah yus yer yeps yeppers yessir yessum yessiree aye|ok okay okey oki okk kk|no noo nooo nope nah naw nay nae|hello helo hallo hullo|\
     human humans humna huamn hooman humen humam|agent agents agnet agant agen aget|person persn perosn preson peson|\
     operator operater opertor oprator|speak speek spk spek|talk tlak takl|someone somone somebody sombody someon|\
     anyone anybody|representative representitive represenative representive representatives rep|advisor adviser|\
@@ -78,6 +78,7 @@ impl<'a> Sentence<'a> {
                 gap.push(c);
             }
         }
+        words.iter_mut().for_each(|word| shorten(&mut word.text));
         for word in words.iter_mut().filter(|word| SPELLINGS.contains(&word.text)) {
             let forms =
                 SPELLINGS.split('|').find(|forms| forms.split(' ').any(|of| of == word.text));
@@ -255,6 +256,19 @@ impl<'a> Sentence<'a> {
         let start = self.skip_back(at, &[LINKS]);
         self.follows(start, NEGATIONS)
             && !self.follows(start, "why not|是不是|要不要|用不用|要不|么不|特别")
+    }
+}
+
+/// "Yesssss" and "noooo" are the words without their repeated letters.
+fn shorten(word: &mut String) {
+    let is_tripled = |of: &[u8]| of[0].is_ascii_alphabetic() && of[0] == of[1] && of[1] == of[2];
+    if word.as_bytes().windows(3).any(is_tripled) {
+        let mut letters: Vec<_> = word.chars().collect();
+        letters.dedup();
+        let short = String::from_iter(letters);
+        if SPELLINGS.split(['|', ' ']).any(|of| of == short && of.len() > 1) {
+            *word = short;
+        }
     }
 }
 

@@ -1,10 +1,10 @@
 //! Fields for the tests, and a property test of cues and values. `TANDEM_SEEDS` sets its number of messages.
 
-use crate::cues::{Cues, language_of, mentions, ordinal};
+use crate::cues::{Cues, asks_after, language_of, mentions, ordinal, parts};
 use crate::values::{Context, Date, Field, Kind, extract, mask_secrets};
 
 pub(crate) const TODAY: Date = jiff::civil::date(2027, 1, 2);
-const ALL: &str = "card date amount phone place code kind keyword city";
+const ALL: &str = "card date amount phone place code kind keyword city plate";
 
 pub(crate) fn fields(names: &str) -> Vec<Field> {
     let field = |name| {
@@ -12,6 +12,7 @@ pub(crate) fn fields(names: &str) -> Vec<Field> {
             "card" => (Kind::Number, &["card number", "卡号"], &[]),
             "date" => (Kind::Date, &[], &[]),
             "amount" => (Kind::Amount, &[], &[]),
+            "plate" => (Kind::Plate, &[], &[]),
             "phone" => (Kind::Phone, &[], &[]),
             "place" => (Kind::Place, &[], &[]),
             "city" => (Kind::Place, &[], &[("beijing", "北京"), ("shanghai", "上海")]),
@@ -29,7 +30,10 @@ pub(crate) fn fields(names: &str) -> Vec<Field> {
 fn check(text: &str, fields: &[Field], context: Context) {
     let cues = Cues::of(text, context.is_spoken);
     assert!(text.contains(&cues.rest) && !(cues.yes && (cues.no || cues.cancel)), "{text}");
+    let joined: String = parts(text, context.is_spoken).iter().map(|of| of.whole).collect();
+    assert!(joined.is_empty() || joined == text, "{text}");
     let _ = (
+        asks_after(text, context.is_spoken),
         ordinal(text),
         crate::danger::without_denials(text),
         language_of(text),
@@ -45,7 +49,7 @@ fn check(text: &str, fields: &[Field], context: Context) {
             Kind::Amount => value.parse::<f64>().is_ok_and(|of| of > 0.0),
             Kind::Date => value.parse::<Date>().is_ok(),
             Kind::Text => !value.is_empty() && text.contains(&value),
-            Kind::Place | Kind::Choice => !value.is_empty(),
+            Kind::Place | Kind::Choice | Kind::Subject | Kind::Plate => !value.is_empty(),
             Kind::Secret => false,
         };
         assert!(is_valid, "{text}: {value}");

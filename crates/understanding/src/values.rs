@@ -10,6 +10,7 @@ mod dates;
 mod names;
 mod numbers;
 mod places;
+mod plates;
 mod secrets;
 #[cfg(test)]
 mod tests;
@@ -38,6 +39,10 @@ pub enum Kind {
     Place,
     /// The value of one of the choices.
     Choice,
+    /// The same, for what a story is about: the first choice that it mentions.
+    Subject,
+    /// A vehicle's number plate, such as `京A12345`.
+    Plate,
     /// Any words. They are found only when named.
     Text,
     /// Digits that are never taken from a sentence.
@@ -119,6 +124,7 @@ pub fn extract(text: &str, fields: &[Field], context: Context) -> Extracted {
     let (names, taken) = (Names::find(said, fields), vec![false; said.len()]);
     let mut search = Search { said, fields, context, names, taken, candidates: Vec::new() };
     texts::find_named(&mut search);
+    plates::find(&mut search);
     places::find(&mut search);
     dates::find(&mut search);
     texts::find_choices(&mut search);
@@ -228,8 +234,9 @@ impl Search<'_> {
         all.retain(|of| has_or || merit(of) == highest);
         let mut found = all.first()?.found.clone();
         // In a story, the first day and place are those of the event.
-        let takes_first =
-            matches!(kind, Kind::Date | Kind::Place | Kind::Text) && !is_limited && !has_or;
+        let takes_first = matches!(kind, Kind::Date | Kind::Place | Kind::Text | Kind::Subject)
+            && !is_limited
+            && !has_or;
         if !takes_first && all.iter().any(|of| of.found.value != found.value) {
             found.value = Err(Misfit::Ambiguous);
         }

@@ -38,7 +38,8 @@ const NOUNS: [(Needs, &str); 6] = [
         Needs::Message,
         "customer service|customer services|customer support|customer care|support|support team|help desk|helpdesk|staff|\
         member of staff|staff member|employee|employees|colleague|colleagues|boss|superior|specialist|consultant|associate|receptionist|dispatcher|\
-        客服|客服人员|工作人员|服务人员|值班人员|值班员|服务员|业务员|专员|经理|主管|领导|负责人|老板|上级",
+        switchboard|customer relations|duty officer|team leader|staffer|reps|\
+        客服|客服人员|工作人员|服务人员|值班人员|值班员|服务员|业务员|专员|经理|主管|领导|负责人|老板|上级|总机|rg客服",
     ),
     (
         Needs::Contact,
@@ -46,7 +47,7 @@ const NOUNS: [(Needs, &str); 6] = [
     ),
     (
         Needs::Rejection,
-        "bot|bots|chatbot|robot|robots|a machine|this machine|machines|a computer|ai|a recording|automated|\
+        "bot|bots|chatbot|robot|robots|a machine|this machine|machines|a computer|software|ai|a recording|automated|\
         机器人|机器|智能客服|智能助手|自动回复|语音助手",
     ),
 ];
@@ -54,7 +55,7 @@ const NOUNS: [(Needs, &str); 6] = [
 const CONTACT: &str = "talk|talking|speak|speaking|chat|chatting|connect|connected|transfer|transferred|put|reach|contact|get me|get through|\
     hold of|in touch|a word|pass me|switch|forward|call|fetch|deal with|\
     help from|callback from|call from|call back from|hear from|answer from|complain to|explain to|explain it to|explain this to|handled by|send me to|take me to|\
-    转|转接|接|接通|接入|找|联系|连线|呼叫|叫|喊|换|切换|跟|和|见";
+    转|转接|接|接通|接入|找|联系|连线|呼叫|搵|叫|喊|换|切换|跟|和|见";
 const WISH: &str = "want|wanna|need|like|prefer|rather|demand|request|get|give|gimme|find|bring|is there|are there|where is|wheres|\
     can i have|could i have|ask|asked for|asking for|waiting for|i said|要|想|需要|要求|有没有|让|来";
 /// Other words between a negation, a verb and its noun.
@@ -82,7 +83,7 @@ const INSULTS: &str = "stupid|useless|dumb|damn|hate|sick of|tired of|fed up|eno
 /// Requests without a noun.
 const INDIRECT: &str = "can i talk to|can i speak to|can i talk with|can i speak with|could i talk to|could i speak to|may i speak|let me talk to|\
     let me speak to|who can i talk|who can i speak|who do i talk|who do i speak|who else can i|dont want to talk to you|done talking to you|\
-    you are useless|youre useless|you are not helping|youre not helping|you cant help me|youre no help|you are no help|bot is useless|\
+    you are useless|youre useless|you are not helping|youre not helping|you cant help me|youre no help|you are no help|bot is useless|bot is no use|bot is no help|\
     不要跟你说|不跟你说|不想跟你说|不想和你说|不想跟你聊|跟你说不|和你说不|跟你没法|听不懂人话|你解决不了|机器人没用|机器人听不懂|机器人解决不了|有没有人能帮|有没有人工|\
     有没有人上班|有没有人值班|有人上班吗|有人值班吗";
 
@@ -123,18 +124,33 @@ pub(super) fn is_hinted_at(said: &Sentence<'_>) -> bool {
         let noun = NOUNS.iter().filter_map(|(_, list)| said.phrase(at, list)).max();
         // 人 alone is a part of too many words.
         let is_noun = noun.is_some_and(|end| end > at + 1 || !said.is_han(at));
-        (is_noun || said.is(at, HINTS)) && !is_device(said, at) && !said.has(at..at + 2, COMPOUNDS)
+        (is_noun || said.is(at, HINTS)) && !is_other(said, at) && !said.has(at..at + 2, COMPOUNDS)
     })
 }
 
 pub(super) fn names_staff(said: &Sentence<'_>) -> bool {
     let mut lists = NOUNS.iter().filter(|of| !matches!(of.0, Needs::Contact));
-    lists.any(|of| (0..said.len()).any(|at| said.is(at, of.1) && !is_device(said, at)))
+    lists.any(|of| (0..said.len()).any(|at| said.is(at, of.1) && !is_other(said, at)))
         && !said.has(0..said.len(), COMPOUNDS)
 }
 
-fn is_device(said: &Sentence<'_>, at: usize) -> bool {
-    said.is(at, "机器|a machine|machines|a computer") && !said.is(at, "机器人")
+/// A device, or somebody who is not of the staff: "the automated barrier", "my boss", "someone left a bag".
+fn is_other(said: &Sentence<'_>, at: usize) -> bool {
+    let is_device = said.is(at, "机器|a machine|machines|a computer") && !said.is(at, "机器人")
+        || said.is(at, "automated")
+            && !said.is_break(at + 1)
+            && !said.is(at + 1, "thing|service|line|voice|assistant|menu|hell|nonsense|system");
+    let has_done = said.is(at, "someone")
+        && (said.word(at + 1).ends_with("ed")
+            || said.is(at + 1, "left|took|stole|broke|hit|keeps|has been"));
+    let is_reported = said.is(at, "有人")
+        && !said.is_break(at + 2)
+        && !said
+            .is(at + 2, "吗|么|没|不|能|可以|管|接|理|跟|和|回|工|在吗|在线|在不|在听|上班|值班");
+    is_device
+        || has_done
+        || is_reported
+        || said.follows(at, "in|per|two|many|my|our|his|her|their|drivers|我的|我们|我家")
 }
 
 fn request(said: &Sentence<'_>, noun: Range<usize>, needs: Needs) -> Option<Request> {

@@ -29,12 +29,16 @@ pub(super) const LEADS: Meaning = 1 << 17;
 /// It keeps its meaning after other words.
 pub(super) const TRAILS: Meaning = 1 << 18;
 
+/// Swearing, which changes no answer and is none by itself.
+pub(super) const OATH: Meaning = 1 << 19;
+
 /// The longest phrase that fits is taken.
 pub(super) const PHRASES: &[(Meaning, &str)] = &[
     (
         0,
         "nothing works|nothing worked|nothing helps|nothing helped|nothing else works|nothing else worked|nothing else helps|nothing else helped|\
-        this morning|that morning|to see|see if|make sure|我的|对的上|可以的话|不对劲|不对外|额度|额外|哈尔滨|请假|请求|喂养|是的话|那个人",
+        this morning|that morning|to see|see if|make sure|我的|对的上|可以的话|不对劲|不对外|额度|额外|哈尔滨|请假|请求|喂养|是的话|那个人|\
+        fuck you|fuck this|fuck that|fuck it|damn you|screw you",
     ),
     (
         YES | LEADS,
@@ -51,6 +55,17 @@ pub(super) const PHRASES: &[(Meaning, &str)] = &[
         是|对|好|行|可以|中|成|要的|好滴|对头|当然|正确|确认|确定|同意|无误|提交|发送|发吧|办吧|办理吧|就这么办|是这样|就是这样|\
         没有错|没有问题|没毛病|不错|不用改|明白|知道了|懂了|收到|了解|已解决|解决了|有用|有帮助",
     ),
+    (
+        YES | LEADS,
+        "you bet|you betcha|okey dokey|okie dokie|ok dokey|ok dokie|righto|righty ho|系啊|系呀|冇问题|冇错|没得问题|莫得问题|嗯呐|嗯哪",
+    ),
+    (
+        YES,
+        "for sure|too right|dead right|damn straight|right on|bang on|bingo|roger|roger that|by all means|fire away|crack on|go on then|thatll do|\
+        that will do|fine by me|be my guest|make it so|aight|ight|totally|all righty|alrighty|\
+        要得|得|得行|阔以|系|啱|啱嘅|得咗|妥|妥妥|欧了|欧克|必须的|没跑|木问题|么问题|没麻达|么麻达|嗯呢|整吧|弄吧|搞吧|就这么整|就这么弄|照办|\
+        没啥毛病|一点没错|一点不错|可不是嘛|可不嘛|那当然|准没错",
+    ),
     (NOD | LEADS, "uh huh|mhm|mm hmm|嗯|恩"),
     (NOD | PADDING, "i do|要|需要|有"),
     (YES | MORE, "continue|go on|carry on|keep going|继续|接着说|继续说"),
@@ -63,8 +78,13 @@ pub(super) const PHRASES: &[(Meaning, &str)] = &[
         否|不是|都不是|没有|没用|没解决|未解决|没有解决|没帮助|没有帮助|还没|不行",
     ),
     (
+        NO,
+        "nuh uh|no chance|not a chance|no can do|no dice|no siree|like hell|my ass|my arse|not on your life|negatory|bullshit|bollocks|\
+        要不得|才不是|才怪|没门|没门儿|个屁|个鬼|个头|个毛|个锤子|放屁|扯淡|胡说|瞎说|拉倒|算球",
+    ),
+    (
         NO | NOT,
-        "not|dont|do not|isnt|doesnt|didnt|cant|cannot|不|没|别|不要|不用|不需要|不能|不想|不必",
+        "not|dont|do not|isnt|doesnt|didnt|cant|cannot|aint|不|没|别|莫|甭|冇|勿|木有|唔使|唔要|不太|不要|不用|不需要|不能|不想|不必",
     ),
     (
         NO | CORRECTION,
@@ -170,12 +190,18 @@ pub(super) const PHRASES: &[(Meaning, &str)] = &[
         "oh|ah|eh|huh|ugh|well|so|sorry|im sorry|啊|哦|噢|喔|唔|哎|哎呀|唉|诶|额|那个|请|麻烦|麻烦你|麻烦您|对不起|不好意思|抱歉",
     ),
     (
+        OATH | PADDING,
+        "fuck|fucking|fuckin|ffs|for fucks sake|for gods sake|for christs sake|damn|damn it|dammit|damnit|goddamn|goddammit|god|my god|jesus|christ|\
+        hell|the hell|heck|bloody|freaking|frigging|effing|shit|crap|stupid|idiot|stupid bot|stupid machine|duh|\
+        他妈的|他妈|他娘的|你妈的|妈的|特么|特么的|尼玛|tmd|tm|卧槽|我操|我靠|我去|我擦|操|靠|草|废话|老子|烦死了|真啰嗦|真磨叽|笨蛋|傻逼|格老子",
+    ),
+    (
         PADDING,
         "i|id|im|ive|me|you|your|youre|a|an|the|to|with|for|can|could|may|would|will|lets|just|now|right now|asap|there|that|thats|this|\
         it|its|is|was|be|all|everything|very|much|lot|really|quite|and|then|want|need|needed|like|give|say|said|tell|take|think|looks|look|sounds|\
-        for today|sir|mate|\
+        for today|sir|mate|maam|madam|man|dude|bro|buddy|pal|lol|haha|\
         我|你|您|你们|帮|给|能|能不能|直接|快|快点|尽快|赶紧|马上|一下|下|一遍|一次|非常|太|很|都|也|就|先|再|那|这|这个|这样|完全|全部|信息|暂时|刚才|还是|让|想|\
-        的|了|吗|呢|吧|呀|啦|哈|嘛|哒",
+        的|了|吗|呢|吧|呀|啦|哈|嘛|哒|撒|噻|嘞|咧|喽|咯|啰|呗|哇|滴|嘅|哩|哟|嘢|喇|咗",
     ),
 ];
 
@@ -194,6 +220,9 @@ pub(super) const PUZZLED: &str = "what|huh|什么|啥";
 pub(super) const RESERVATIONS: &str = "but|except|unless|only if|if|not|dont|do not|maybe|later|let me|但|不过|可是|如果|先别|先不|别|不要|我再|让我";
 pub(super) const HEDGES: &str = "bye|goodbye|再见|拜拜|挂了|i see|got it|understood|i will|ill|i may|i could|need to|to think|let me|a look|maybe|later|not sure|\
     知道了|明白|了解|懂了|收到|我再|我先|让我|暂时|想想|想一下|想下|考虑|商量|再说|回头";
+/// Beside an oath, these are sarcasm.
+pub(super) const PRAISE: &str =
+    "great|perfect|nice|lovely|excellent|awesome|cool|good|太好|真好|真行";
 pub(super) const CORRECTS: &str = "actually|i meant|i mean|i said|instead|should be|should have been|make it|make that|change it|change that|\
     change the|is wrong|was wrong|is incorrect|is not right|isnt right|is not correct|wrong number|wrong date|wrong card|wrong address|\
     改成|改为|改到|换成|改一下|修改|更正|应该是|说错|写错|打错|记错|搞错|弄错|错了|不对|我是说|说的是";

@@ -81,6 +81,41 @@ fn only_clear_agreement_confirms() {
 }
 
 #[test]
+fn dialect_and_swearing_change_no_answer() {
+    check(
+        |of| of.yes && of.rest.is_empty() && !of.hedges,
+        "要得|中啊|好嘞|可以撒|阔以|係呀|冇问题|得啦|嗯呢|妥妥的|没得问题|对头|是滴|必须的|他妈的对啊|对，他妈的快点|废话，当然对|aye|\
+         aye, go on then|hell yes|fucking yes|yes for fuck's sake|damn right|you bet|yessir|yesssss|okey dokey|yeah man|yes ma'am",
+        "中不中|系唔系|中吗|得看情况|系咪|应该对吧|唔……|他妈的|damn|yeah right|fucking great|ok fuck you|ok fuck off|I guess|oh shit, wait",
+    );
+    check(
+        |of| of.no && !of.yes,
+        "要不得|不中|唔系|唔得|唔可以|唔确认|莫提交|不得行|对个屁|没门|他妈的不对|hell no|nay|like hell|not fucking right|that ain't right|yeah nah",
+        "唔，对|冇问题|莫得问题|damn",
+    );
+    assert_eq!(["fuck", "操场漏水"].map(|of| Cues::of(of, false).rest), ["fuck", "操场漏水"]);
+}
+
+#[test]
+fn a_person_may_be_described() {
+    check(
+        |of| of.person,
+        "something that breathes please|could you get somebody higher up|forward this to whoever handles refunds|patch me in to the desk|\
+         put me in the queue|can I bypass this thing|enough with the canned answers|may I have a word with the duty officer|switchboard|\
+         I'd like a callback|can you get a technician on the phone|I refuse to type to software|有没有喘气的|给我找个能拍板的|找个明白人|\
+         叫你们头儿出来|帮我接总机|转你们投诉部门|我要搵真人|我不跟电脑说话|麻烦升级处理|我要见你们主任",
+        "I need someone who can fix a boiler|put me down for a repair|I had a word with the driver|let me through the barrier|\
+         the call centre told me to pay|how do I pay through the automated system|找个能充电的|叫个会修的|请问谁负责的|接到你们的短信|\
+         按0.5元收费吗|站长态度很差|转到我的卡上|不用找能拍板的",
+    );
+    check(
+        |of| of.hints_at_person,
+        "surely someone is there|有人吗",
+        "the automated barrier did not lift|someone left a bag on the bus|my boss needs an invoice|I want to pay in person|有人插队",
+    );
+}
+
+#[test]
 fn repairs_are_told_from_requests() {
     check(
         |of| of.cancel,

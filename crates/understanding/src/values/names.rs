@@ -23,7 +23,10 @@ pub(super) fn usual_names(kind: Kind) -> &'static str {
             sms code|code you sent|code you texted|密码|口令|查询码|验证码|动态码"
         }
         Kind::Text => "description|details|content|内容|描述",
-        Kind::Number | Kind::Choice => "",
+        Kind::Plate => {
+            "plate|number plate|licence plate|license plate|registration|reg|车牌|车牌号|车号|牌照|牌号"
+        }
+        Kind::Number | Kind::Choice | Kind::Subject => "",
     }
 }
 

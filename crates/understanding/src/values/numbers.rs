@@ -175,7 +175,9 @@ fn groups(search: &Search<'_>, at: usize) -> Vec<Number> {
             .or_else(|| misheard(search, next, false).filter(|_| last.digits.len() == 1));
         let Some(found) = found.filter(|_| {
             time_of_day(search, next).is_none() && !is_interjection(next)
-                || !said.is_break(next) && said.is(next, "oh")
+                || !said.is_break(next)
+                    && said.is(next, "oh")
+                    && !said.is(next + 1, "and|also|by the way|wait|sorry")
         }) else {
             break;
         };
@@ -414,8 +416,12 @@ fn value(said: &Sentence<'_>, field: &Field, number: &Number) -> Result<String, 
                 (usize::from(field.digits.0)..=usize::from(field.digits.1)).contains(&digits.len());
             if fits { Ok(digits) } else { Err(Misfit::Length(digits.len())) }
         }
-        Kind::Date | Kind::Place | Kind::Choice | Kind::Text | Kind::Secret => {
-            Err(Misfit::Ambiguous)
-        }
+        Kind::Date
+        | Kind::Place
+        | Kind::Choice
+        | Kind::Subject
+        | Kind::Plate
+        | Kind::Text
+        | Kind::Secret => Err(Misfit::Ambiguous),
     }
 }

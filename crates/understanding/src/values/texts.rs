@@ -75,7 +75,9 @@ pub(super) fn find_topic(search: &mut Search<'_>) {
 }
 
 pub(super) fn find_choices(search: &mut Search<'_>) {
-    for field in search.fields_of(Kind::Choice).collect::<Vec<_>>() {
+    for field in
+        search.fields_of(Kind::Choice).chain(search.fields_of(Kind::Subject)).collect::<Vec<_>>()
+    {
         for (words, value) in choices(search, field) {
             if search.is_free(words.clone()) {
                 search.add(field, words, Ok(value));
