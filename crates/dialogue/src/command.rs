@@ -7,6 +7,8 @@ use crate::state::Suggestion;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Command {
     Start(String),
+    /// So many tasks, which were just started, wait until the open one is done.
+    Postpone(usize),
     /// The last task once more, with the details that it had.
     Again,
     /// A slot and its value.
@@ -24,6 +26,8 @@ pub(crate) enum Command {
     /// The customer does not know what is asked for.
     Skip,
     Answer(i64),
+    /// No article answers a question that came with a request.
+    NoAnswer,
     Suggest(Vec<Suggestion>),
     OfferTask(Suggestion),
     /// An article that was suggested, and its title.
@@ -49,7 +53,7 @@ impl Command {
     /// Its name in an explanation.
     pub(crate) fn name(&self) -> &'static str {
         match self {
-            Self::Start(_) | Self::Again => "start",
+            Self::Start(_) | Self::Postpone(_) | Self::Again => "start",
             Self::Set(..) => "set",
             Self::Misfit(..) => "misfit",
             Self::Change(_) | Self::Review | Self::TooLate => "change",
@@ -70,7 +74,7 @@ impl Command {
             Self::Emergency => "emergency",
             Self::AskAboutDanger => "danger",
             Self::Silence => "silence",
-            Self::Nothing => "nothing",
+            Self::Nothing | Self::NoAnswer => "nothing",
         }
     }
 

@@ -5,9 +5,11 @@ use tandem_understanding::values::Misfit;
 
 use crate::Feedback;
 use crate::command::Command;
+use crate::slots::is_identifier;
 use crate::state::{Pending, Suggestion, Target};
-use crate::text::cut;
+use crate::text::{cut, means_another};
 use crate::turn::Turn;
+use crate::understand::is_never_asked;
 use crate::words::{self, Words};
 
 /// Characters of a question that is kept for searching and for reports. The conversation has all of it.
@@ -16,12 +18,13 @@ const QUESTION_CHARS_MAX: usize = 1_000;
 impl Turn<'_> {
     pub(crate) fn react(&mut self, command: Command) {
         match command {
-            Command::Start(task) => self.start(&task),
+            Command::Start(task) => self.begin(&task),
+            Command::Postpone(count) => self.postpone(count),
             Command::Again => self.start_again(&[]),
             Command::Set(slot, value) if self.is_too_early(&slot, &value) => {
                 self.misfit(slot, None);
             }
-            Command::Set(slot, value) => self.set_slot(slot, &value),
+            Command::Set(slot, value) => self.fill(slot, &value),
             Command::Misfit(slot, misfit) => self.misfit(slot, misfit),
             Command::Change(slot) => self.change(slot),
             Command::TooLate => {
@@ -34,6 +37,10 @@ impl Turn<'_> {
             Command::Answer(article) => {
                 self.note(Feedback::Answered);
                 self.answer(article);
+            }
+            Command::NoAnswer => {
+                self.note(Feedback::Nothing);
+                self.say(words::NO_ANSWER);
             }
             Command::Suggest(suggestions) => self.suggest(suggestions),
             Command::OfferTask(task) => self.asks = Some(Pending::Start(task)),
@@ -80,9 +87,54 @@ impl Turn<'_> {
         }
     }
 
+    fn begin(&mut self, id: &str) {
+        self.start(id);
+        let turn = (!means_another(&self.text)).then_some(self.state.turns);
+        let frame = self.state.stack.last_mut().filter(|of| of.task == id);
+        let Some((frame, task)) = frame.zip(self.bot.task(id)) else { return };
+        frame.turn = turn;
+        for slot in task.slots.iter().filter(|of| is_never_asked(of)) {
+            frame.values.entry(slot.name.clone()).or_default();
+        }
+    }
+
+    fn postpone(&mut self, count: usize) {
+        let Some(open) = self.state.stack.len().checked_sub(count + 1) else { return };
+        self.state.stack[open..].rotate_left(1);
+        // They are recorded when they run or are given up. Until then, the bot has not left the open task.
+        let waiting = &self.state.stack[open..open + count];
+        self.attempts.retain(|attempt| waiting.iter().all(|of| of.number != attempt.number));
+    }
+
+    /// Sets a slot, and gives a number to the waiting tasks of the same sentence that need it too.
+    fn fill(&mut self, name: String, value: &str) {
+        let is_number = self.slot(&name).is_some_and(is_identifier);
+        let Some((frame, waiting)) = self.state.stack.split_last_mut() else { return };
+        // Filling an empty slot is no correction.
+        frame.values.retain(|slot, value| *slot != name || !value.is_empty());
+        frame.shared.retain(|of| *of != name);
+        for other in
+            waiting.iter_mut().filter(|of| is_number && of.turn.is_some() && of.turn == frame.turn)
+        {
+            let slots = self.bot.task(&other.task).map_or(&[][..], |of| &of.slots);
+            let needs_it = slots.iter().any(|of| of.name == name && is_identifier(of));
+            if needs_it && !other.values.contains_key(&name) {
+                other.shared.push(name.clone());
+            }
+            if other.shared.contains(&name) {
+                other.values.insert(name.clone(), value.to_owned());
+            }
+        }
+        self.set_slot(name, value);
+    }
+
     /// Keeps the customer's words as their request.
     pub(crate) fn keep_question(&mut self) {
-        self.state.question = Some(cut(&self.text, QUESTION_CHARS_MAX));
+        self.keep_as_question(&self.text.clone());
+    }
+
+    pub(crate) fn keep_as_question(&mut self, text: &str) {
+        self.state.question = Some(cut(text, QUESTION_CHARS_MAX));
     }
 
     /// Inputs in a row that may fail before a person is better. With tasks, the bot has more to offer after the first.

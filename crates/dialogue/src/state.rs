@@ -56,6 +56,10 @@ pub(crate) struct Frame {
     pub(crate) values: BTreeMap<String, String>,
     /// The slots that the customer has called wrong, once for each time.
     pub(crate) rejected: Vec<String>,
+    /// The turn in which it was asked for. The tasks of one sentence share their numbers.
+    pub(crate) turn: Option<u32>,
+    /// The slots whose values it has from such a task.
+    pub(crate) shared: Vec<String>,
     pub(crate) is_running: bool,
     pub(crate) is_completed: bool,
 }

@@ -1,6 +1,7 @@
 //! Small measures of text that work alike for English and Chinese.
 
 use tandem_speech_text::is_han;
+use tandem_understanding::cues::mentions;
 
 /// How much a text says: 1 for a Chinese character, and 2 for a word.
 pub(crate) fn weight(text: &str) -> usize {
@@ -10,6 +11,12 @@ pub(crate) fn weight(text: &str) -> usize {
 pub(crate) fn latin_words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|of: char| is_han(of) || !of.is_alphanumeric() && !"'’".contains(of))
         .filter(|of| !of.is_empty())
+}
+
+/// "My other card" is not the one whose number the customer gave.
+pub(crate) fn means_another(text: &str) -> bool {
+    let mut words = "other|another|second|different|另一|另外一|别的|其他|还有一|第二张".split('|');
+    words.any(|of| mentions(text, of, false))
 }
 
 /// Only letters and digits, in lower case.

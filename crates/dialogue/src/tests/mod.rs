@@ -3,6 +3,7 @@
 mod choice;
 mod customer;
 mod danger;
+mod whole;
 
 use tandem_center::flow::{BOT_STATE_BYTES_MAX, Next, TaskStatus};
 

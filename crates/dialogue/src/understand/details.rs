@@ -2,17 +2,17 @@
 
 use tandem_center::flow::{Slot, SlotKind, Task};
 use tandem_speech_text::is_han;
-use tandem_understanding::cues::Cues;
-use tandem_understanding::values::{Context, Extracted, Found, extract};
+use tandem_understanding::cues::{Cues, mentions};
+use tandem_understanding::values::{Context, Extracted, Field, Found, Kind, extract};
 
 use crate::command::Command;
 use crate::slots;
-use crate::state::Frame;
+use crate::state::{Frame, Pending};
 use crate::text::{bare, latin_words, squeezed};
 use crate::turn::Turn;
 
 /// Words and characters with which people ask for anything. They do not tell what happened.
-const ASKING: &str = "i i'd i'm id im we me my our you your a an the to of for about with on in at and is it its it's this that there have has \
+pub(super) const ASKING: &str = "i i'd i'm id im we me my our you your a an the to of for about with on in at and is it its it's this that there have has \
     want wanna need would like wish can could will please help how do where get make file lodge submit register raise put log report book \
     request arrange schedule send come really very unhappy happy someone somebody something formal official new problem issue thing calling writing am here \
     number phone call contact complain \
@@ -22,8 +22,30 @@ const ASKING: &str = "i i'd i'm id im we me my our you your a an the to of for a
 const OWN_PHONE: &str =
     "mobile cell tel ring reach back text 码方式留打回拨找本零〇幺二三四五六七八九";
 
+/// A slot of at most so many digits wants only the digits of a plate.
+const PLATE_DIGITS_MAX: u16 = 9;
+
 /// The weight of what a sentence must say besides the request, to count as the description.
 const STORY_WEIGHT: usize = 3;
+
+/// An optional slot with an empty default is filled only if the customer mentions it.
+pub(crate) fn is_never_asked(slot: &Slot) -> bool {
+    slot.optional && slot.default.as_ref().is_some_and(|of| of.as_fixed() == Some(""))
+}
+
+/// A number that is called a plate has letters too, unless the flow limits its digits.
+fn field(slot: &Slot, current: Option<&String>) -> Field {
+    let mut field = slots::field(slot, current.filter(|of| !of.is_empty()));
+    let is_plate =
+        |name: &String| name.to_lowercase().ends_with("plate") || name.starts_with("车牌");
+    if field.kind == Kind::Number
+        && slot.digits.1 > PLATE_DIGITS_MAX
+        && field.names.iter().any(is_plate)
+    {
+        field.kind = Kind::Plate;
+    }
+    field
+}
 
 pub(super) fn command(slot: &Slot, found: &Found) -> Command {
     match &found.value {
@@ -60,14 +82,99 @@ impl Turn<'_> {
         frame: Option<&Frame>,
         asked: Option<&Slot>,
     ) -> Extracted {
-        let field =
-            |slot: &Slot| slots::field(slot, frame.and_then(|of| of.values.get(&slot.name)));
+        let field = |slot: &Slot| {
+            let mut field = field(slot, frame.and_then(|of| of.values.get(&slot.name)));
+            // Unless it is named or corrected, such a choice is only a word of the story, which `mentioned` finds.
+            let is_meant = |field: &Field| {
+                asked == Some(slot)
+                    || field.names.iter().any(|of| mentions(text, of, false))
+                    || field.current.is_some()
+                        && asked.is_none()
+                        && Cues::of(text, false).correction
+            };
+            if field.kind == Kind::Choice && is_never_asked(slot) && !is_meant(&field) {
+                field.choices.clear();
+            }
+            field
+        };
+        self.extract_fields(text, &all.iter().map(field).collect::<Vec<_>>(), all, asked)
+    }
+
+    fn extract_fields(
+        &self,
+        text: &str,
+        fields: &[Field],
+        all: &[Slot],
+        asked: Option<&Slot>,
+    ) -> Extracted {
         let context = Context {
             asked: asked.and_then(|asked| all.iter().position(|of| of.name == asked.name)),
             today: self.situation.today,
             is_spoken: self.situation.is_voice && !self.text.is_empty(),
         };
-        extract(text, &all.iter().map(field).collect::<Vec<_>>(), context)
+        extract(text, fields, context)
+    }
+
+    /// The values that a text mentions in passing, for those of the wanted slots that the commands do not set.
+    fn mentioned(
+        &self,
+        text: &str,
+        task: &Task,
+        commands: &[Command],
+        is_wanted: impl Fn(&Slot) -> bool,
+    ) -> Vec<Command> {
+        let is_open = |slot: &Slot| {
+            is_wanted(slot) && !commands.iter().any(|of| matches!(of, Command::Set(name, _) | Command::Misfit(name, _) | Command::Change(name) if *name == slot.name))
+        };
+        if !task.slots.iter().any(is_open) {
+            return Vec::new();
+        }
+        let mut fields: Vec<_> = task.slots.iter().map(|of| field(of, None)).collect();
+        fields
+            .iter_mut()
+            .filter(|of| of.kind == Kind::Choice)
+            .for_each(|of| of.kind = Kind::Subject);
+        let found = self.extract_fields(text, &fields, &task.slots, None).found;
+        let found = found.iter().map(|of| (&task.slots[of.field], of));
+        found
+            .filter(|(slot, of)| {
+                of.value.is_ok() && is_open(slot) && self.is_for_slot(text, task, slot, of)
+            })
+            .map(|(slot, of)| command(slot, of))
+            .collect()
+    }
+
+    /// Adds what a sentence in the open task mentions for the slots that are never asked for.
+    pub(super) fn with_mentioned(&self, mut commands: Vec<Command>) -> Vec<Command> {
+        let Some((frame, task)) = self.current() else { return commands };
+        let is_remark = self.state.pending == Pending::Confirmation
+            && commands == [Command::Nothing]
+            && !self.is_question;
+        if is_remark || commands.iter().all(|of| matches!(of, Command::Set(..))) {
+            let is_empty = |of: &Slot| {
+                is_never_asked(of) && frame.values.get(&of.name).is_some_and(String::is_empty)
+            };
+            let more = self.mentioned(&self.text, task, &commands, is_empty);
+            commands.retain(|_| !is_remark || more.is_empty());
+            commands.extend(more);
+        }
+        commands
+    }
+
+    /// "It broke yesterday" is no date for the visit.
+    fn is_for_slot(&self, text: &str, task: &Task, slot: &Slot, found: &Found) -> bool {
+        let today = self.situation.today.to_string();
+        let is_past = slot.future && found.value.as_ref().is_ok_and(|day| *day < today);
+        !is_past && !self.is_others_phone(text, task, slot)
+    }
+
+    /// What the customer has said since the bot last understood them, the latest first.
+    fn unheard(&self) -> impl Iterator<Item = &str> {
+        let is_open = self.state.has_open_request && self.state.stack.is_empty();
+        let is_suggested = matches!(self.state.pending, Pending::Which(_));
+        let count =
+            if is_open { self.state.misses as usize + usize::from(is_suggested) } else { 0 };
+        self.state.history.iter().rev().take(count).map(|of| &*of.0)
     }
 
     /// What a text means as the answer for one slot.
@@ -100,16 +207,10 @@ impl Turn<'_> {
         commands.extend(self.proposed_values(task));
         // A description is guessed only where it is read back.
         let story = task.slots.iter().find(|slot| slot.kind == SlotKind::Text && task.confirm);
-        // "It broke yesterday" is no date for the visit.
-        let today = self.situation.today.to_string();
-        let is_past = |slot: &Slot, of: &Found| {
-            slot.future && of.value.as_ref().is_ok_and(|day| *day < today)
-        };
         let found = extracted.found.iter().map(|of| (&task.slots[of.field], of));
         commands.extend(
             found
-                .filter(|of| Some(of.0) != story && !is_past(of.0, of.1))
-                .filter(|of| !self.is_others_phone(text, task, of.0))
+                .filter(|of| Some(of.0) != story && self.is_for_slot(text, task, of.0, of.1))
                 .map(|(slot, of)| command(slot, of)),
         );
         if let Some(story) = story {
@@ -117,6 +218,13 @@ impl Turn<'_> {
             if tells_story(&self.extract(&cues.rest, &others, None, None).rest, task) {
                 commands.push(Command::Set(story.name.clone(), bare(text).to_owned()));
             }
+        }
+        commands.extend(self.mentioned(text, task, &commands, is_never_asked));
+        // Other values than numbers are guessed only where they are read back.
+        let is_safe =
+            |of: &Slot| slots::is_identifier(of) || task.confirm && of.kind != SlotKind::Text;
+        for earlier in self.unheard() {
+            commands.extend(self.mentioned(earlier, task, &commands, is_safe));
         }
         commands
     }

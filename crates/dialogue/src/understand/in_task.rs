@@ -15,8 +15,8 @@ use crate::turn::Turn;
 /// What may accompany a yes. With any other word, as in "okay, I will ask my wife", it is no agreement.
 const URGING: &str = "and please hurry up quickly soon as possible asap now right away immediately it it's its is are that that's this those \
     all everything the my a for me i you can want to do go ahead get sort out send someone over submit file book block freeze \
-    details looks good fine correct sure confirm \
-    麻烦请你您们帮给我尽快赶紧马上立即点处理解决办提交安排派人师傅过来上门就是这样个些信息都对的了吧啊确认定要";
+    details looks good fine correct sure confirm just damn bloody fucking hell \
+    麻烦请你您们帮给我尽快赶紧马上立即点处理解决办提交安排派人师傅过来上门就是这样个些信息都对的了吧啊确认定要他妈";
 
 /// What else may stand beside a value that replaces another without a "no".
 const RESTATING: &str =
@@ -202,13 +202,14 @@ impl Turn<'_> {
         extracted: &Extracted,
     ) -> Vec<Command> {
         let asked = self.asked_slot();
-        let current = |field: usize| frame.values.get(&task.slots[field].name);
+        let known = |field: usize| frame.values.get(&task.slots[field].name);
+        let current = |field: usize| known(field).filter(|of| !of.is_empty());
         let touches_earlier = extracted
             .found
             .iter()
             .map(|of| &of.field)
             .chain(&extracted.named)
-            .any(|of| current(*of).is_some());
+            .any(|of| known(*of).is_some());
         let corrects = (cues.correction || cues.no) && touches_earlier;
         // A description may mention other dates and places than the ones that were given.
         let story = asked.filter(|slot| {
@@ -261,13 +262,29 @@ impl Turn<'_> {
             story.filter(|_| commands.is_empty() || tells_story(&extracted.rest, task))
         {
             commands.push(Command::Set(story.name.clone(), bare(&self.text).to_owned()));
+        } else if !commands.is_empty() && !corrects {
+            commands.extend(self.addition((frame, task), extracted));
         } else if commands.is_empty()
             && (corrects || asked.is_none() && !cues.yes && !cues.question)
         {
-            let named = extracted.named.iter().filter(|of| current(**of).is_some());
+            let named = extracted.named.iter().filter(|of| known(**of).is_some());
             commands.extend(named.map(|of| Command::Change(task.slots[*of].name.clone())));
         }
         commands
+    }
+
+    /// What a remark at the read-back tells besides a value that was missing: "he smoked too, and the plate is B12345".
+    fn addition(&self, (frame, task): (&Frame, &Task), extracted: &Extracted) -> Option<Command> {
+        let story = task.slots.iter().find(|slot| slot.kind == SlotKind::Text)?;
+        let is_new =
+            |of: &Found| frame.values.get(&task.slots[of.field].name).is_some_and(String::is_empty);
+        let rest = Cues::of(&extracted.rest, self.situation.is_voice).rest;
+        let adds = self.state.pending == Pending::Confirmation
+            && !extracted.found.is_empty()
+            && extracted.found.iter().all(is_new)
+            && details::weight_besides(&rest, task, details::ASKING) > SHORT / 2;
+        let before = frame.values.get(&story.name).filter(|_| adds)?;
+        Some(Command::Set(story.name.clone(), format!("{before}; {}", bare(&self.text))))
     }
 
     /// The answer to a slot's question, in which no value was found.

@@ -1,16 +1,21 @@
-//! Turns an input into commands. What works at any turn is decided here; `request` and `in_task` read all other sentences.
+//! Turns an input into commands. What works at any turn is decided here; `whole` finds the matters of any other sentence, and
+//! `request` and `in_task` read each.
 
 mod choice;
 mod danger;
 mod details;
+mod dismissal;
+mod earlier;
 mod in_task;
 mod request;
+mod whole;
 
 use tandem_center::flow::{SlotKind, secret};
 use tandem_understanding::classifier::{LEAD, POSSIBLE, SURE};
 use tandem_understanding::cues::{Cues, mentions, ordinal};
 use tandem_understanding::danger::{Danger, Detector};
 
+pub(crate) use self::details::is_never_asked;
 use crate::TaskMatch;
 use crate::command::Command;
 use crate::state::Pending;
@@ -79,7 +84,6 @@ impl Turn<'_> {
         if !cues.rest.is_empty() || self.is_emergency() {
             self.why.tasks = self.rank(&text);
         }
-        cues.declines |= self.declines_later();
         if let Some(task) = self.urgent_task(&cues) {
             return self.starting_urgently(&task, &cues);
         }
@@ -91,7 +95,8 @@ impl Turn<'_> {
         {
             return self.handing_over(&cues);
         }
-        if self.danger == Danger::Possible && self.button(&cues).is_none() {
+        let only_agrees = cues.yes && cues.rest.is_empty();
+        if self.danger == Danger::Possible && !only_agrees && self.button(&cues).is_none() {
             return vec![Command::AskAboutDanger];
         }
         if let Some(commands) = self.masked_number() {
@@ -106,11 +111,7 @@ impl Turn<'_> {
         if cues.rest.is_empty() && !self.is_asked_value() {
             return self.chosen(self.small_talk(&cues));
         }
-        let commands = if self.state.stack.is_empty() {
-            self.understand_request(&cues)
-        } else {
-            self.understand_in_task(&cues, digits)
-        };
+        let commands = self.understand_whole(&cues, digits);
         if self.probably_wants_person(&cues, &commands) { vec![Command::Person] } else { commands }
     }
 
@@ -184,10 +185,22 @@ impl Turn<'_> {
         ranked
     }
 
+    /// These tasks cannot start in this turn.
+    fn deny(&mut self, tasks: Vec<String>) {
+        self.why.tasks.retain(|of| !tasks.contains(&of.task));
+        self.denied_tasks.extend(tasks);
+    }
+
     fn has_keyword(&self, task: &str) -> bool {
-        let mut keywords = self.bot.task(task).into_iter().flat_map(|of| &of.keywords);
-        !self.denied_tasks.iter().any(|of| of == task)
-            && keywords.any(|of| mentions(&self.text, of, self.situation.is_voice))
+        self.keyword_weight(task).is_some()
+    }
+
+    /// That of the task's longest keyword in the sentence.
+    fn keyword_weight(&self, task: &str) -> Option<usize> {
+        let task = self.bot.task(task).filter(|_| self.denied_tasks.iter().all(|of| of != task))?;
+        let said =
+            task.keywords.iter().filter(|of| mentions(&self.text, of, self.situation.is_voice));
+        said.map(|of| weight(of)).max()
     }
 
     /// A call for help does not wait for the questions of a task.
@@ -215,11 +228,13 @@ impl Turn<'_> {
 
     /// The task that the sentence asks for beyond doubt.
     fn sure_task(&mut self) -> Option<String> {
-        let proposed =
-            self.situation.proposal.and_then(|of| of.task.clone()).filter(|of| self.bot.allows(of));
+        let proposed = self.situation.proposal.and_then(|of| of.task.clone());
+        let proposed = proposed.filter(|of| self.bot.allows(of) && !self.denied_tasks.contains(of));
         self.why.by_model |= proposed.is_some();
         let ranked = self.why.tasks.iter().map(|of| &*of.task);
-        let named = ranked.chain(self.bot.tasks().map(|of| of.0)).find(|id| self.has_keyword(id));
+        let all = ranked.chain(self.bot.tasks().map(|of| of.0));
+        let named = all.filter_map(|id| Some((id, self.keyword_weight(id)?)));
+        let named = named.min_by_key(|of| std::cmp::Reverse(of.1)).map(|of| of.0);
         proposed.or_else(|| clear_winner(&self.why.tasks)).or(named.map(str::to_owned))
     }
 

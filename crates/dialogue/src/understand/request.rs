@@ -10,23 +10,12 @@ use crate::state::{Pending, Suggestion, Target};
 use crate::text::{bare, weight};
 use crate::turn::Turn;
 
-/// Words that refer to a request which was made before, or ask for the opposite of a task.
-const EARLIER: &str = "cancel my booking|cancel my repair|cancel the repair|cancel my complaint|cancel the complaint|withdraw my|\
-    取消刚才|取消之前|取消报修|取消投诉|取消预约|撤销|撤回|的怎么还没|\
-    unblock|unfreeze|unlock my|reactivate|to thank|to praise|compliment|解除|解挂|解冻|取消挂失|表扬|要感谢|想感谢";
-
-/// What joins two requests.
-const JOINS: [&str; 9] =
-    [" and also ", " and then ", " and ", " also ", "顺便", "另外", "然后", "还要", "再帮我"];
-
-const CLAUSE_ENDS: [char; 5] = [',', '，', '.', '。', ';'];
-
 /// The weight that a follow-up may have besides its value, as "and what about" has.
 pub(super) const SHORT: usize = 8;
 
 impl Turn<'_> {
     pub(super) fn understand_request(&mut self, cues: &Cues) -> Vec<Command> {
-        let (text, task) = (self.text.clone(), self.sure_task());
+        let task = self.sure_task();
         if let Some(commands) = self
             .following_up(cues, task.as_deref())
             .or_else(|| self.answering(cues, task.as_deref()))
@@ -34,61 +23,18 @@ impl Turn<'_> {
             return commands;
         }
         self.keep_question();
-        let nearest = task.clone().or_else(|| self.likely_tasks().into_iter().next());
-        if nearest.is_some_and(|of| self.is_about_earlier(&of)) {
+        if self.is_about_earlier_request() {
             let otherwise =
                 if self.has_just_submitted() { Command::TooLate } else { Command::Person };
             return vec![
                 self.search().filter(|_| cues.question).map_or(otherwise, Command::Answer),
             ];
         }
-        if cues.declines && task.is_some() {
-            // "I don't want a repair, just my bill."
-            let (declined, wanted): (Vec<_>, Vec<_>) = text
-                .split(CLAUSE_ENDS)
-                .partition(|part| Cues::of(part, self.situation.is_voice).declines);
-            let declined: Vec<_> = declined.iter().filter_map(|of| self.task_of(of)).collect();
-            let other =
-                wanted.iter().filter_map(|of| self.task_of(of)).find(|of| !declined.contains(of));
-            if let Some(other) = other {
-                return self.starting(&other, &text);
-            }
-        }
-        if let Some(both) = self.two_tasks().filter(|_| !cues.how_to && !cues.declines) {
-            return both;
-        }
         self.task_or_article(task, cues)
-    }
-
-    /// "Cancel my repair" has the words of a task, but does not ask for another one.
-    fn is_about_earlier(&self, task: &str) -> bool {
-        let Some(task) = self.bot.task(task).filter(|of| of.confirm) else { return false };
-        let (text, examples) = (self.text.to_lowercase(), task.examples.join("|").to_lowercase());
-        EARLIER.split('|').any(|of| text.contains(of) && !examples.contains(of))
-    }
-
-    /// Whether a short later clause declines the task that the sentence is most like: 卡没丢，不用挂失.
-    pub(super) fn declines_later(&self) -> bool {
-        let best = self.why.tasks.first().filter(|_| self.state.stack.is_empty());
-        let declines = |clause: &str| {
-            weight(clause) <= SHORT
-                && Cues::of(clause, self.situation.is_voice).declines
-                && self.task_of(clause).as_ref() == best.map(|of| &of.task)
-        };
-        best.is_some() && self.text.split(CLAUSE_ENDS).skip(1).take(4).any(declines)
     }
 
     pub(super) fn task_of(&self, text: &str) -> Option<String> {
         clear_winner(&self.rank(text))
-    }
-
-    /// The second task waits under the first.
-    fn two_tasks(&self) -> Option<Vec<Command>> {
-        JOINS.iter().filter_map(|join| self.text.split_once(join)).find_map(|(left, right)| {
-            let (first, second) = (self.task_of(left)?, self.task_of(right)?);
-            (first != second)
-                .then(|| [second, first].map(|of| self.starting(&of, &self.text)).concat())
-        })
     }
 
     /// "And in Shanghai?" repeats the last task with a new value.
