@@ -4,7 +4,7 @@
 //! have 8-bit weights. The decoder takes its positions and its attention mask as inputs, so one run can score several phrases.
 
 use super::HEAD_WIDTH;
-use super::onnx::spectrogram;
+use super::spectrogram::spectrogram;
 use crate::graph::Attribute::{Int, Ints};
 use crate::graph::{Graph, Type, Weights};
 

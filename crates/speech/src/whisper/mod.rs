@@ -2,8 +2,8 @@
 
 pub(crate) mod convert;
 mod loops;
-mod onnx;
 mod search;
+mod spectrogram;
 mod tokens;
 
 use std::path::Path;
