@@ -10,6 +10,7 @@ use tandem_center::flow::{
 use tandem_understanding::classifier::Classifier;
 use tandem_understanding::danger::Detector;
 use tandem_understanding::embedding::Embedding;
+use tandem_understanding::person::PersonRequests;
 use tandem_understanding::subjects::Subjects;
 use tandem_understanding::values::mask_secrets;
 
@@ -25,7 +26,7 @@ pub struct Bot {
     examples: Vec<Vec<String>>,
     classifier: Classifier,
     /// For whole messages. Their clauses have no embeddings.
-    with_embeddings: Option<Classifier>,
+    with_embeddings: Option<(Classifier, PersonRequests)>,
     /// Those that its tasks name.
     pub(crate) subjects: Subjects,
     pub(crate) danger: Detector,
@@ -57,13 +58,15 @@ impl Bot {
     /// What [`Self::with_embeddings`] needs.
     #[must_use]
     pub fn examples_to_embed(&self) -> Vec<String> {
-        Classifier::texts_to_embed(&self.examples)
+        let of_tasks = Classifier::texts_to_embed(&self.examples);
+        of_tasks.into_iter().chain(PersonRequests::texts_to_embed()).collect()
     }
 
     /// The same bot, which also understands [`Situation::embedding`].
     #[must_use]
     pub fn with_embeddings(&self, embeddings: &HashMap<String, Embedding>) -> Self {
-        let with_embeddings = Some(Classifier::train_with(&self.examples, embeddings));
+        let person = PersonRequests::train(self.examples.iter().flatten(), embeddings);
+        let with_embeddings = Some((Classifier::train_with(&self.examples, embeddings), person));
         Self { with_embeddings, ..self.clone() }
     }
 
@@ -164,6 +167,11 @@ impl Bot {
         matches!(self.flow.step(&task.step), Some(Step::Set { variables, .. }) if variables.contains_key(BOT_LANGUAGE))
     }
 
+    pub(crate) fn means_person(&self, text: &str, embedding: Option<&Embedding>) -> bool {
+        let known = self.with_embeddings.as_ref().zip(embedding);
+        known.is_some_and(|((_, requests), embedding)| requests.has(text, embedding))
+    }
+
     /// The three nearest tasks, the best first.
     pub(crate) fn rank(
         &self,
@@ -171,7 +179,7 @@ impl Bot {
         is_spoken: bool,
     ) -> Vec<TaskMatch> {
         let ranked = match self.with_embeddings.as_ref().filter(|_| embedding.is_some()) {
-            Some(classifier) => classifier.rank_with((text, embedding), is_spoken),
+            Some((classifier, _)) => classifier.rank_with((text, embedding), is_spoken),
             None => self.classifier.rank(text, is_spoken),
         };
         (ranked.into_iter().take(3))

@@ -8,7 +8,6 @@ use tandem_center::flow::{
 };
 use tandem_center::version::NEWEST;
 use tandem_speech_text::with_line_stops;
-use tandem_understanding::cues::mentions;
 
 use crate::slots::is_identifier;
 use crate::state::{Frame, Pending};
@@ -24,9 +23,6 @@ const OPEN_MAX: usize = 4;
 
 /// Failed tasks in a dialogue, after which a person takes over.
 const FAILURES_MAX: u32 = 3;
-
-/// "My other card" is not the one whose number the customer gave.
-const ANOTHER: &str = "other|another|second|different|另一|另外一|别的|其他|还有一|第二张";
 
 /// Whether a task runs with the details of its first sentence, because every question would delay help.
 pub(crate) fn runs_at_once(task: &Task) -> bool {
@@ -80,7 +76,7 @@ impl Turn<'_> {
     fn known_value(&self, task: &str, slot: &Slot) -> Option<String> {
         let mut earlier = self.state.done.iter().chain(&self.state.stack);
         let given = earlier.rfind(|of| is_identifier(slot) && of.values.contains_key(&slot.name));
-        let means_another = ANOTHER.split('|').any(|of| mentions(&self.text, of, false));
+        let means_another = crate::text::means_another(&self.text);
         let is_good =
             |of: &&Frame| !means_another && of.task != task && (of.is_completed || !of.is_running);
         let given = given.filter(is_good).and_then(|of| of.values.get(&slot.name).cloned());

@@ -8,6 +8,7 @@ pub mod cues;
 pub mod danger;
 pub mod embedding;
 mod numerals;
+pub mod person;
 mod sentence;
 pub mod subjects;
 pub mod synonyms;

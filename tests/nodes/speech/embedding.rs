@@ -39,6 +39,7 @@ fn meanings_are_understood_across_languages_and_words_serve_while_the_process_is
     });
     let meant = why(&admin, "我的卡被偷了");
     assert_eq!((&meant["by_embedding"], &meant["task"]), (&json!(true), &json!("lost")), "{meant}");
+    assert_eq!(why(&admin, "fetch me a living soul")["commands"], json!(["person"]));
 
     let killed = Command::new("pkill").args(["-KILL", "-P", &node.pid().to_string()]).status();
     assert!(killed.unwrap().success());

@@ -191,8 +191,7 @@ fn without_a_task_for_progress_a_person_tells_it() {
     let names = "Check the progress of a complaint\", zh = \"查询办理进度\" }\nkey = 2\nconfirm = false\nstep = \"find\"\nkeywords = [\"进度\", ";
     let other = "Other\" }\nconfirm = false\nstep = \"find\"\nkeywords = [";
     let mut customer = Customer::of_edited("hotline", false, (names, other));
-    customer
-        .talks("I complained that the taxi driver refused to take me, any update? => colleague");
+    customer.talks("I reported that the taxi driver refused to take me with no reply => colleague");
 }
 
 #[test]

@@ -55,7 +55,7 @@ impl Turn<'_> {
             found.iter().any(|of| of.is_named && task.slots[of.field].kind == SlotKind::Number)
         };
         let is_example =
-            self.why.tasks.first().is_some_and(|of| of.score >= 1.0 && of.example == self.text);
+            self.why.tasks.first().is_some_and(|of| of.is_example && of.example == self.text);
         if new.is_some_and(|of| is_example || takes_number(of) && !cues.question) {
             return None;
         }

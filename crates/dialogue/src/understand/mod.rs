@@ -121,7 +121,11 @@ impl Turn<'_> {
         let is_personal = ["me", "I", "there", "you", "your", "available", "我", "你", "有", "在"]
             .iter()
             .any(|of| mentions(&self.text, of, false));
+        let is_unsure = matches!(commands, [only] if only.is_unsure() || matches!(only, Command::Skip | Command::Wait));
         match commands {
+            _ if is_unsure && self.bot.means_person(&self.text, self.embedding_of(&self.text)) => {
+                true
+            }
             // "Do employees pay less?"
             _ if cues.question && !is_personal && !is_aside => false,
             [Command::Nothing | Command::Skip | Command::Wait | Command::Misfit(_, None)] => {

@@ -123,7 +123,7 @@ impl Viewer<'_> {
         let likeliest = chosen.or(kinds.first().copied());
         let mut fields = likeliest.map(|kind| suggested(kind).fields).unwrap_or_default();
         fields.extend(likeliest.into_iter().flat_map(|kind| valid(kind, &query.fields)));
-        let plate = values::plate(&text).map(|(_, plate)| plate);
+        let plate = values::plate(&text, context);
         let known = likeliest.into_iter().flat_map(|kind| identifiers(kind, &fields));
         let matter = Matter {
             number: None,
