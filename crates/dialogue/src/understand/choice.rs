@@ -24,6 +24,13 @@ const STARTS: f32 = 0.6;
 const ANSWERS: f32 = 0.7;
 const SUGGESTS: f32 = 0.02;
 
+/// What a rival's odds count if the article explains the task, and an article's if the sentence is a question.
+const SAME_MATTER: f32 = 0.2;
+const QUESTION: f32 = 10.0;
+
+/// An article explains a task if its title has this score for it.
+const EXPLAINS: f32 = 0.55;
+
 /// What a score loses if a short sentence is about a subject that no task or article names, and the weight of such a sentence.
 const OTHER_SUBJECT: f32 = 1.3;
 const SHORT_SENTENCE: f32 = 13.0;
@@ -48,10 +55,11 @@ impl Turn<'_> {
         let task = task.filter(|of| {
             is_certain
                 || self.is_named(of)
-                || self.share(&candidates, &Target::Task(of.clone())) >= STARTS
+                || self.share(&candidates, &Target::Task(of.clone()), cues) >= STARTS
         });
-        let article = article
-            .filter(|of| is_certain || self.share(&candidates, &Target::Article(*of)) >= ANSWERS);
+        let article = article.filter(|of| {
+            is_certain || self.share(&candidates, &Target::Article(*of), cues) >= ANSWERS
+        });
         let is_like_example = self.why.tasks.first().is_some_and(|of| of.score >= 2.0 * SURE);
         let has_article = article.is_some() || !self.why.articles.is_empty() && !is_like_example;
         let is_about_it = cues.declines || cues.how_to && has_article && !self.why.by_model;
@@ -84,10 +92,10 @@ impl Turn<'_> {
         is_example || self.has_keyword(task) || self.identifies(task)
     }
 
-    /// Whether an article explains this task. The two are then no rivals.
     fn is_about(&self, article: i64, task: &str) -> bool {
         let mut titles = self.why.articles.iter().filter(|of| of.article == article);
-        titles.any(|of| self.task_of(&of.title).as_deref() == Some(task))
+        titles
+            .any(|of| self.rank(&of.title).iter().any(|of| of.task == task && of.score >= EXPLAINS))
     }
 
     /// These tasks, and the articles that were found. A mention of another subject counts against them from `least` on.
@@ -125,17 +133,29 @@ impl Turn<'_> {
     }
 
     /// The share of a candidate in the odds of itself, of "none of them" and of its rivals of the other kind.
-    fn share(&self, candidates: &[Candidate], own: &Target) -> f32 {
-        let is_rival = |other: &Target| match (own, other) {
-            (Target::Task(task), Target::Article(article))
-            | (Target::Article(article), Target::Task(task)) => !self.is_about(*article, task),
-            (Target::Task(_), Target::Task(_)) | (Target::Article(_), Target::Article(_)) => false,
-        };
-        let odds = |counts: &dyn Fn(&Target) -> bool| -> f32 {
-            candidates.iter().filter(|of| counts(&of.suggestion.target)).map(|of| of.odds).sum()
-        };
-        let own = odds(&|of| of == own);
-        own / (own + odds(&is_rival) + 1.0)
+    fn share(&self, candidates: &[Candidate], own: &Target, cues: &Cues) -> f32 {
+        let (mut odds, mut others) = (0.0, 1.0);
+        for other in candidates {
+            let rivalry =
+                match (own, &other.suggestion.target) {
+                    (Target::Task(task), Target::Article(article))
+                    | (Target::Article(article), Target::Task(task))
+                        if self.is_about(*article, task) =>
+                    {
+                        SAME_MATTER
+                    }
+                    (Target::Task(_), Target::Article(_)) if cues.question => QUESTION,
+                    (Target::Task(_), Target::Article(_))
+                    | (Target::Article(_), Target::Task(_)) => 1.0,
+                    (Target::Task(_), Target::Task(_))
+                    | (Target::Article(_), Target::Article(_)) => 0.0,
+                };
+            others += rivalry * other.odds;
+            if other.suggestion.target == *own {
+                odds = other.odds;
+            }
+        }
+        odds / (odds + others)
     }
 
     pub(super) fn likely_tasks(&self) -> Vec<String> {
