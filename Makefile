@@ -182,7 +182,7 @@ $(TARGET)/s3/installed: tests/support/s3-server.txt
 	$(@D)/bin/pip install --quiet --disable-pip-version-check --no-compile --requirement $<
 	touch $@
 
-# About 400 MB, downloaded once. The smallest model that understands Chinese menus serves both passes. It needs a built program.
+# About 900 MB, downloaded once. The smallest model that understands Chinese menus serves both passes. It needs a built program.
 speech-models:
 	program=$${TANDEM:-}; . tests/env; \
 	  "$${program:-$$TANDEM}" speech install --models "$$TANDEM_SPEECH_MODELS" --live base --accurate base --no-voices --no-embedding && \

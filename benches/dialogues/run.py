@@ -13,6 +13,7 @@ import alarms
 import intents
 import questions
 import sets
+from call import espeak_prompts, wait_for_voice
 from cases import Case, read
 from dialogues import Dialogues
 from node import Node, running
@@ -103,12 +104,17 @@ class Benchmark:
             return [("tasks completed, by voice", "skipped without recognition in --models and voices in --voices")]
         cases, dialogues = [of for of in self.cases if of.has_voice], Dialogues(is_voice=True, at_once=self.given.at_once)
         synthesise(self.given.program, self.given.voices, cases)
+        has_voice, in_espeak = has(self.given.models, "voices"), 0
         for solution in dict.fromkeys(of.solution for of in cases):
             own = [of for of in cases if of.solution == solution]
             with timed(f"{solution} by voice"), self.node(solution, own, is_voice=True) as node:
+                if has_voice:
+                    wait_for_voice(node)
                 dialogues.hold(node, own)
+                in_espeak += espeak_prompts(node)
         self.transcripts += dialogues.transcripts()
-        return dialogues.rows()
+        heard = str(in_espeak) if has_voice else "skipped without voices in --models"
+        return [*dialogues.rows(), ("prompts heard in espeak-ng", heard)]
 
 
 def main() -> None:
