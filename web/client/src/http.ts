@@ -1671,6 +1671,10 @@ export type BotExplanation = {
    */
   asks?: string | null;
   /**
+   * Whether the sentence embedding was used beside the words.
+   */
+  by_embedding: boolean;
+  /**
    * Whether a language model's proposal was used.
    */
   by_model: boolean;

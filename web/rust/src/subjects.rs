@@ -1114,6 +1114,18 @@ pub struct OrderGroup {
     pub year_before: OrderCounts,
 }
 
+/// What another order has in common with this one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum OrderLikeness {
+    /// The customer or the telephone number.
+    Reporter,
+    /// A plate, a place, or the number of a card or an account.
+    Field,
+    /// Most of its words.
+    Text,
+}
+
 /// A message that goes by a channel, or that a partner passes on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderNotice {
@@ -1260,6 +1272,44 @@ pub struct OrderStep {
     /// removed), `released` (its handler has left), `deserted` (nobody is left in its unit), `feedback`,
     /// `withdrawn`, `undelivered` or `erased`. Sales orders have further events.
     pub what: String,
+}
+
+/// What is known of an order that may be needed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderSuggestionQuery {
+    /// The variables of the call or the `data` of the conversation, with what the bot has handed over.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub collected: BTreeMap<String, String>,
+    /// The id of the reporter's customer record. The access log records a search for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customer: Option<String>,
+    /// The fields that have been filled in.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub fields: BTreeMap<String, String>,
+    /// The reporter's telephone number. The access log records a search for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub phone: Option<String>,
+    /// Whether the text comes from speech recognition.
+    #[serde(default)]
+    pub spoken: bool,
+    /// The customer's words, a message on each line, or the description so far. The first 2,000 characters are read.
+    #[serde(default)]
+    pub text: String,
+    /// The type that has been chosen.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub r#type: Option<String>,
+}
+
+/// What may help with an order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderSuggestions {
+    /// The same for the chosen type, if you may open it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub chosen: Option<SuggestedOrder>,
+    /// Up to five open orders that you may see.
+    pub similar: Vec<SimilarOrder>,
+    /// Up to two types that you may open, the likeliest first. Empty if none is likely.
+    pub types: Vec<SuggestedOrder>,
 }
 
 /// A type of work order: docs/administer/orders-setup.md.
@@ -1655,6 +1705,15 @@ pub struct SheetReport {
     pub warnings: Vec<ErrorBody>,
 }
 
+/// An open order that may be about the same matter.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SimilarOrder {
+    /// The order, without its reporter.
+    pub order: WorkOrder,
+    /// What it has in common.
+    pub same: OrderLikeness,
+}
+
 /// An uploaded file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredFile {
@@ -1664,6 +1723,23 @@ pub struct StoredFile {
     pub hash: String,
     /// What it is, by its content. Anything but pictures, sound, video and PDF is `application/octet-stream`.
     pub media_type: String,
+}
+
+/// The beginning of an order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SuggestedOrder {
+    /// Valid values for its fields, by their ids.
+    pub fields: BTreeMap<String, String>,
+    /// Whether the bot was about to open it.
+    pub from_bot: bool,
+    /// The telephone number that the customer has given.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub phone: Option<String>,
+    /// The description that the customer has given the bot.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub text: Option<String>,
+    /// Its type.
+    pub r#type: String,
 }
 
 /// A call, a conversation or a work order of a customer.

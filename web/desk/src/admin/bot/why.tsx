@@ -47,7 +47,14 @@ export function Why({
   const slots = file.tasks?.[why.task ?? ""]?.slots ?? [];
   return (
     <details className="bot-note small" open={isOpen} data-testid="why">
-      <summary>{[t("botWhy"), ...commands, ...(why.by_embedding ? [t("botByEmbedding")] : []), ...(why.by_model ? [t("botByModel")] : [])].join(" · ")}</summary>
+      <summary>
+        {[
+          t("botWhy"),
+          ...commands,
+          ...(why.by_embedding ? [t("botByEmbedding")] : []),
+          ...(why.by_model ? [t("botByModel")] : []),
+        ].join(" · ")}
+      </summary>
       {why.task && <b>{taskTitle(language, file, why.task)}</b>}
       {slots.map((slot) => (
         <div key={slot.name}>
