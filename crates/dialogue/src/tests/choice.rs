@@ -27,3 +27,21 @@ fn another_subject_starts_no_task_unless_it_is_a_detail_or_the_task_takes_any() 
     assert_eq!(reaction("etc", "block card 4701236851, I lost it in a hotel"), "start");
     assert_eq!(reaction("hotline", "I want to complain about a hotel"), "start");
 }
+
+#[test]
+fn a_change_is_not_started_by_asking_its_price_or_whether_it_is_done_or_by_calling_it_off() {
+    for (solution, text) in [
+        ("etc", "block lost card fee"),
+        ("etc", "挂失多少钱"),
+        ("etc", "did you block my card yet?"),
+        ("etc", "has my lost card report gone through?"),
+        ("etc", "我的挂失办好了吗"),
+        ("utility", "取消明天的上门维修"),
+        ("utility", "cancel my boiler repair tomorrow"),
+    ] {
+        let mut customer = chat(solution);
+        customer.says(text);
+        let task = customer.outcome().why.task.as_deref();
+        assert!(!matches!(task, Some("lost_card" | "repair")), "{text}");
+    }
+}

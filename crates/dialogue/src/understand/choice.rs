@@ -4,8 +4,9 @@
 //! decides among tasks and the library among articles, but neither's favourite is taken at once without good odds against the rest.
 //! The constants were chosen on the tuning questions: docs/reference/benchmarks.md.
 
+use tandem_center::flow::SlotKind;
 use tandem_understanding::classifier::{LEAD, POSSIBLE, SURE};
-use tandem_understanding::cues::Cues;
+use tandem_understanding::cues::{Cues, mentions};
 use tandem_understanding::subjects::{Mention, Subjects};
 
 use crate::command::Command;
@@ -35,6 +36,9 @@ const EXPLAINS: f32 = 0.55;
 const OTHER_SUBJECT: f32 = 1.3;
 const SHORT_SENTENCE: f32 = 13.0;
 
+/// Words that ask what something costs.
+const PRICE: &str = "cost|fee|price|多少钱|费用|手续费|违约金";
+
 /// A task or an article, with its odds against "none of them".
 struct Candidate {
     suggestion: Suggestion,
@@ -62,7 +66,10 @@ impl Turn<'_> {
         });
         let is_like_example = self.why.tasks.first().is_some_and(|of| of.score >= 2.0 * SURE);
         let has_article = article.is_some() || !self.why.articles.is_empty() && !is_like_example;
-        let is_about_it = cues.declines || cues.how_to && has_article && !self.why.by_model;
+        let is_about_it = cues.declines
+            || !is_certain
+                && (cues.how_to && has_article
+                    || task.as_ref().is_some_and(|of| self.asks_price_of(of)));
         match (task, article) {
             (Some(task), _) if !is_about_it || self.identifies(&task) && !cues.declines => {
                 self.starting(&task, &self.text)
@@ -77,6 +84,18 @@ impl Turn<'_> {
             }
             (_, None) => vec![self.suggesting(&tasks, cues.how_to)],
         }
+    }
+
+    /// Asking what a change costs is not asking for it, unless the task is about costs.
+    fn asks_price_of(&self, task: &str) -> bool {
+        let examples = self.bot.task(task).map_or(&[][..], |of| &of.examples);
+        let is_asked = |word| {
+            mentions(&self.text, word, false) && !examples.iter().any(|of| of.contains(word))
+        };
+        let tells_story = self.bot.task(task).is_some_and(|of| {
+            of.slots.iter().any(|of| of.kind == SlotKind::Amount || slots::is_free(of))
+        });
+        self.makes_new(task) && !tells_story && PRICE.split('|').any(is_asked)
     }
 
     /// Whether the sentence has a card's or an order's number for the task.

@@ -220,10 +220,17 @@ impl Turn<'_> {
             }
         }
         commands.extend(self.mentioned(text, task, &commands, is_never_asked));
-        // Other values than numbers are guessed only where they are read back.
-        let is_safe =
-            |of: &Slot| slots::is_identifier(of) || task.confirm && of.kind != SlotKind::Text;
         for earlier in self.unheard() {
+            // A value is guessed only where it is read back. Elsewhere a number needs its name or its exact length, or stands alone.
+            let is_plain = |of: &Slot| {
+                of.digits.0 == of.digits.1
+                    || !earlier.contains(char::is_alphabetic)
+                    || field(of, None).names.iter().any(|name| mentions(earlier, name, false))
+            };
+            let is_safe = |of: &Slot| {
+                task.confirm && of.kind != SlotKind::Text
+                    || slots::is_identifier(of) && is_plain(of)
+            };
             commands.extend(self.mentioned(earlier, task, &commands, is_safe));
         }
         commands

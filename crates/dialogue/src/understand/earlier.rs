@@ -12,6 +12,10 @@ const UNDOING: &str = "cancel my booking|cancel my repair|cancel the repair|canc
     取消刚才|取消之前|取消报修|取消投诉|取消预约|撤销|撤回|\
     unblock|unfreeze|unlock my|reactivate|to thank|to praise|compliment|解除|解挂|解冻|取消挂失|表扬|要感谢|想感谢";
 
+/// Beginnings that call something off, and the verbs by which a task's examples would say so too.
+const CALLING_OFF: &str = "cancel my |cancel our |please cancel |i want to cancel |取消我|取消今|取消明|取消后|取消周|取消下|我要取消|我想取消|帮我取消";
+const CANCELLING: [&str; 2] = ["cancel", "取消"];
+
 /// Whether a task's title or keywords, or a fifth of its examples, speak of progress.
 fn tells_progress(task: &Task) -> bool {
     let mut names = slots::all_languages(&task.title).chain(task.keywords.iter().cloned());
@@ -40,7 +44,9 @@ impl Turn<'_> {
         let task = self.nearest_task().and_then(|of| self.bot.task(&of));
         let Some(task) = task.filter(|of| of.confirm) else { return false };
         let (text, examples) = (self.text.to_lowercase(), task.examples.join("|").to_lowercase());
-        UNDOING.split('|').any(|of| text.contains(of) && !examples.contains(of))
+        let calls_off = CALLING_OFF.split('|').any(|of| text.starts_with(of));
+        calls_off && !CANCELLING.iter().any(|of| examples.contains(of))
+            || UNDOING.split('|').any(|of| text.contains(of) && !examples.contains(of))
     }
 
     /// "How is repair 1001 going?" gets the task for progress, or else an article or a person.

@@ -33,6 +33,9 @@ const WAITING: &str = "still|yet|nobody|no one|nothing|no reply|no answer|no res
     还没|还不|没人|没见人|没有人|一直没|到现在|没消息|没动静|没回|没结果|没下文|了没|了吗|怎么样|咋样|问下|问问|问一下|查";
 const RECEIVED: &str =
     "did you get|did you receive|have you got|have you received|收到了吗|收到了没|收到没";
+/// In a question, these ask whether a request was carried out, even if it was one to cancel something.
+const CARRIED_OUT: &str = "gone through|been processed|been done|been approved|been cancelled|been canceled|\
+    办好了吗|办好了没|办好没|办完了吗|办完了没|批了吗|批了没|生效了吗|生效了没|取消了吗|取消了没";
 const LOOKING: &str = "about|regarding|check|look|find|update|news|查|问|看|关于|了没";
 /// These ask for a new one, whatever else is said.
 const ANEW: &str = "another|a new|new one|want to complain|like to complain|want to report|like to report|need to report|cancel|withdraw|\
@@ -64,8 +67,9 @@ pub fn asks_after(text: &str, is_spoken: bool) -> Option<AskingAfter> {
     let is_worded = has(PROGRESS) && !has(NO_PROGRESS)
         || has(RECEIVED)
         || refers && (has(WAITING) || is_question && !asks_how);
-    match (is_worded, has_number) {
-        _ if has(ANEW) => None,
+    let is_carried_out = is_question && has(CARRIED_OUT) || has("did you|have you") && has("yet");
+    match (is_worded || is_carried_out, has_number) {
+        _ if has(ANEW) && !is_carried_out => None,
         (true, true) => Some(AskingAfter::WordsAndNumber),
         (true, false) => Some(AskingAfter::Words),
         (false, true) if has(LOOKING) || said.len() <= 5 => Some(AskingAfter::Number),

@@ -47,7 +47,8 @@ fn other(said: &Sentence<'_>, at: usize, is_meant: bool) -> Option<(Range<usize>
         && !said.is(at, "i|etc|rmb|cny|usd")
         && (said.gap(at + 1).is_empty() || digits > 2 && said.word(at).len() > 1)
         && !said.follows(said.skip_back(at, &["number|no|is|号|是"]), OTHER_CODES);
-    let is_word = said.is(at, "is|was|its|it|no|not|to|be|num") && !written.starts_with("NO");
+    let is_word =
+        said.is(at, "is|was|its|it|no|not|to|be|num|at|in|on|of|by") && !written.starts_with("NO");
     (has_form || is_meant && !is_word && code.len() >= 3 && digits > 0).then_some((at..end, code))
 }
 
