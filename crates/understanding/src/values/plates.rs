@@ -18,7 +18,8 @@ pub(super) fn find(search: &mut Search<'_>) {
     for at in 0..said.len() {
         let Some(field) = search.best(search.fields_of(Kind::Plate), &(at..at + 1)) else { return };
         let is_meant = search.context.asked == Some(field)
-            || search.names.beside(said, &(at..at + 1)) == Some(field);
+            || search.names.beside(said, &(at..at + 1)) == Some(field)
+                && !said.follows(at, "at|in|on|by");
         let found = chinese(said, at).or_else(|| other(said, at, is_meant));
         if let Some((words, plate)) = found.filter(|of| search.is_free(of.0.clone())) {
             search.add(field, words, Ok(plate));
