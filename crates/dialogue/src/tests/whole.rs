@@ -207,6 +207,7 @@ fn a_complaint_has_the_plate_and_the_sector_that_it_names() {
         我要投诉 > G107国道上有个大坑没人修 => complaint; plate=; sector=Road
         京A12345，昨天，人民路 > 我要投诉 => complaint; plate=京A12345; place=人民路
         我要投诉修路进度太慢 => complaint
+        我要投诉，今天在人民广场公交车到站不停 => complaint; sector=Bus; details=我要投诉，今天在人民广场公交车到站不停
         I booked a taxi and it never came > I want to complain => complaint; sector=Taxi
         complaint > the cab driver swore at me, his plate was AB12 CDE => complaint; plate=AB12CDE; sector=Taxi
         complaint > the bus with number plate b-xy 987 ran a red light => complaint; plate=BXY987; sector=Bus

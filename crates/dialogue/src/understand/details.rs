@@ -60,7 +60,10 @@ pub(super) fn tells_story(text: &str, task: &Task) -> bool {
     let has_subject = [" about ", " with ", "report a", "投诉", "举报", "反映"]
         .iter()
         .any(|of| text.contains(of));
-    weight_besides(text, task, ASKING) >= STORY_WEIGHT * (1 + usize::from(has_subject))
+    // The 车 of 车牌号 belongs to the story in 公交车到站不停.
+    let mut task = task.clone();
+    task.slots.retain(|slot| !is_never_asked(slot));
+    weight_besides(text, &task, ASKING) >= STORY_WEIGHT * (1 + usize::from(has_subject))
 }
 
 /// The weight of a text without the task's own words, and without these words and Chinese characters.
