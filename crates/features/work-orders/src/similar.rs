@@ -85,9 +85,11 @@ impl Viewer<'_> {
         let (person, words) = (self.person(), telling_words(matter.text));
         let own = BTreeSet::from_iter(&words);
         let mut numbers = self.open_of_reporter(matter)?;
-        // An order must open while the index is being built.
-        for text in [matter.identifiers.join(" "), words.join(" ")] {
-            if !text.is_empty() && search.is_complete() {
+        // Many orders may share a place, so those that also share words come first.
+        let identifiers = matter.identifiers.join(" ");
+        for text in [format!("{identifiers} {}", words.join(" ")), identifiers] {
+            // An order must open while the index is being built.
+            if !text.trim().is_empty() && search.is_complete() {
                 let (text, marks) = (&text, vec![vec!["open".to_owned()]]);
                 let question =
                     Question { subject: SUBJECT, text, needs_all: false, marks, limit: CANDIDATES };
