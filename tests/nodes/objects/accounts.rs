@@ -107,6 +107,9 @@ fn a_read_only_key_is_refused_by_every_route_that_writes() {
             }
         }
     }
-    assert_eq!(queries, ["configuration/draft", "reports/contacts", "reports/run", "route"]);
+    assert_eq!(
+        queries,
+        ["configuration/draft", "orders/suggestions", "reports/contacts", "reports/run", "route"]
+    );
     assert_eq!(reader.gets("configuration/people/ana")["team"], "day");
 }
